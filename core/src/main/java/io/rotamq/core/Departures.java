@@ -48,6 +48,9 @@ final class Departures {
     /** Sessions that were sent, and are kept until another node has them. */
     private final Map<String, Departing> departing = new HashMap<>();
 
+    /** By request: those that came back, and left again, before that node said to have them. */
+    private final Map<Long, Departing> overtaken = new HashMap<>();
+
     /** What was sent and is sent again until it is answered. */
     private final Map<Long, Errand> errands = new HashMap<>();
 
@@ -64,9 +67,11 @@ final class Departures {
     /**
      * A session that leaves.
      *
+     * @param request of the node that asked for it; 0 if it is handed over
      * @param taken whether the other node has it
      */
-    private record Departing(Residence residence, String to, boolean taken, Timer timer) {}
+    private record Departing(
+            Residence residence, String to, long request, boolean taken, Timer timer) {}
 
     private static final class Errand {
         final Luggage luggage;
@@ -103,7 +108,7 @@ final class Departures {
             desk.send(from, nothing(take));
         } else if (take.discard() || residence.session.expiryInterval() == 0) {
             shard.residences().dismiss(residence);
-            desk.send(from, nothing(take));
+            desk.send(from, ended(take));
         } else {
             give(residence, shard.residences().pack(residence), from, take);
         }
@@ -111,9 +116,12 @@ final class Departures {
 
     private void turn(Residence leaving, String to, Frame.Take take) {
         if (take.discard()) {
+            shard.residences().publishPendingWill(leaving);
             strand(leaving);
-            desk.send(to, nothing(take));
+            desk.send(to, ended(take));
         } else {
+            // Its client is back in time.
+            leaving.takePendingWill();
             give(leaving, shard.residences().packAgain(leaving), to, take);
         }
     }
@@ -124,7 +132,7 @@ final class Departures {
             frames.add(new Frame.Session(take.id(), take.clientId(), true, piece, false));
         }
         frames.add(new Frame.Session(take.id(), take.clientId(), true, List.of(), true));
-        depart(residence, from);
+        depart(residence, from, take.id());
         trickle(from, frames, () -> {});
     }
 
@@ -133,10 +141,15 @@ final class Departures {
         return new Frame.Session(take.id(), take.clientId(), false, List.of(), true);
     }
 
+    /** It was here and is over: nobody else is to be asked for it. */
+    private static Frame ended(Frame.Take take) {
+        return new Frame.Session(take.id(), take.clientId(), true, List.of(), true);
+    }
+
     /** Hands a session over to a node whose clients may need it next. */
     void handOver(Residence residence, String to) {
-        Luggage luggage = shard.residences().pack(residence);
-        depart(residence, to);
+        Luggage luggage = shard.residences().packWithWill(residence);
+        depart(residence, to, 0);
         send(to, luggage, 0);
     }
 
@@ -145,7 +158,7 @@ final class Departures {
         while (!frames.isEmpty() && desk.send(to, frames.element())) {
             frames.remove();
         }
-        if (frames.isEmpty() || !desk.isReachable(to)) {
+        if (frames.isEmpty() || !(desk.isReachable(to) || desk.isExpected(to))) {
             sent.run();
         } else {
             later(() -> trickle(to, frames, sent));
@@ -160,12 +173,16 @@ final class Departures {
 
     /** Whether nothing is on its way. */
     boolean isAtRest() {
-        return departing.isEmpty() && errands.isEmpty();
+        return departing.isEmpty() && overtaken.isEmpty() && errands.isEmpty();
     }
 
-    private void depart(Residence residence, String to) {
+    private void depart(Residence residence, String to, long request) {
         Timer timer = shard.timerQueue().schedule(shard.now() + PATIENCE, () -> strand(residence));
-        departing.put(residence.session.clientId(), new Departing(residence, to, false, timer));
+        Departing leaving = new Departing(residence, to, request, false, timer);
+        Departing before = departing.put(residence.session.clientId(), leaving);
+        if (before != null && !before.taken() && before.residence() != residence) {
+            overtaken.put(before.request(), before);
+        }
     }
 
     /** What became of something that was sent, by this shard or another. */
@@ -185,7 +202,8 @@ final class Departures {
                 return;
             }
         }
-        Departing leaving = departing.get(moved.clientId());
+        Departing former = overtaken.remove(moved.id());
+        Departing leaving = former == null ? departing.get(moved.clientId()) : former;
         if (leaving == null || leaving.taken() || !leaving.to().equals(from)) {
             return;
         }
@@ -197,15 +215,17 @@ final class Departures {
             }
             return;
         }
-        leaving.timer().cancel();
         if (!taken) {
-            departing.remove(moved.clientId());
-            shard.residences().stranded(leaving.residence());
+            strand(leaving.residence());
             return;
         }
+        leaving.timer().cancel();
         // Other nodes may not know yet where it is now, and send its messages here.
         Timer timer = shard.timerQueue().schedule(shard.now() + LINGER, () -> leave(leaving));
-        departing.put(moved.clientId(), new Departing(leaving.residence(), from, true, timer));
+        if (former == null) {
+            Departing gone = new Departing(leaving.residence(), from, 0, true, timer);
+            departing.put(moved.clientId(), gone);
+        }
     }
 
     /** Whether a session is neither here nor at the node that it was sent to. */
@@ -245,6 +265,16 @@ final class Departures {
             now.timer().cancel();
             departing.remove(clientId);
         }
+        overtaken
+                .values()
+                .removeIf(
+                        former -> {
+                            boolean same = former.residence() == residence;
+                            if (same) {
+                                former.timer().cancel();
+                            }
+                            return same;
+                        });
         shard.residences().stranded(residence);
     }
 
@@ -319,9 +349,11 @@ final class Departures {
 
     /** Nobody answers for the node any more. */
     void dead(String peer) {
-        for (Map.Entry<String, Departing> entry : List.copyOf(departing.entrySet())) {
-            if (entry.getValue().to().equals(peer) && !entry.getValue().taken()) {
-                strand(entry.getValue().residence());
+        List<Departing> all = new ArrayList<>(departing.values());
+        all.addAll(overtaken.values());
+        for (Departing leaving : all) {
+            if (leaving.to().equals(peer) && !leaving.taken()) {
+                strand(leaving.residence());
             }
         }
         for (Map.Entry<Long, Errand> entry : List.copyOf(errands.entrySet())) {

@@ -5,6 +5,7 @@ import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.cluster.Link;
+import io.rotamq.core.owner.Bequests;
 import io.rotamq.core.owner.OtherNodes;
 import io.rotamq.core.owner.OwnerRecord;
 import io.rotamq.core.owner.Owners;
@@ -31,6 +32,7 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
     private final Owners owners;
     private final OtherNodes others;
     private final Testaments testaments;
+    private final Bequests bequests = new Bequests();
     private final AtomicLong requests;
 
     RelocationDesk(Node node, ClusterPorts ports, Owners owners, OtherNodes others) {
@@ -59,6 +61,11 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
 
     Owners owners() {
         return owners;
+    }
+
+    /** Wills that this node is about to publish. */
+    Bequests bequests() {
+        return bequests;
     }
 
     boolean isReachable(String peer) {
@@ -106,6 +113,7 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
     public void received(String from, Frame frame) {
         switch (frame) {
             case Frame.Take take -> {
+                bequests.execute(take.clientId());
                 Shard home = home(take.clientId());
                 if (home == null) {
                     seek(from, take, 0);

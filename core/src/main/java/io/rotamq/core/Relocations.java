@@ -154,6 +154,10 @@ final class Relocations {
                 clientId,
                 new Ownership(
                         clientId, wanted, epoch, desk.owners(), shard::execute, this::schedule));
+        if (before == null || before.node().equals(desk.self())) {
+            desk.bequests().execute(clientId);
+        }
+        answerLate(clientId);
         Residence stored = shard.residences().find(clientId);
         if (wish == Wish.NOTHING && before != null && stored != null && before.will() == null) {
             stored.willIsOthers = true;
@@ -240,7 +244,7 @@ final class Relocations {
         if (!piece.present() && seek(taking.search())) {
             return;
         }
-        if (piece.present()) {
+        if (!taking.items().isEmpty()) {
             Luggage luggage = Luggage.read(taking.items());
             if (luggage == null) {
                 handovers.answer(from, piece.id(), piece.clientId(), Frame.Verdict.NOT_OWNER);
@@ -293,19 +297,26 @@ final class Relocations {
             // Nobody entered: its client is gone again.
             ended(clientId);
             shard.residences().forgo(clientId);
+        } else {
+            // The will of a client that is gone before it entered is not to stay in the registry.
+            recorded(entered.session, entered.will());
         }
         catchUp(clientId);
     }
 
     /** What others wanted meanwhile; and somebody may have been faster than this node's answer. */
     private void catchUp(String clientId) {
-        List<Wanted> wanted = late.remove(clientId);
-        if (wanted != null) {
-            wanted.forEach(each -> take(each.from(), each.take()));
-        }
+        answerLate(clientId);
         Owners.Known owner = desk.owners().owner(clientId);
         if (owner != null && !owner.node().equals(desk.self())) {
             superseded(clientId, owner);
+        }
+    }
+
+    private void answerLate(String clientId) {
+        List<Wanted> wanted = late.remove(clientId);
+        if (wanted != null) {
+            wanted.forEach(each -> take(each.from(), each.take()));
         }
     }
 
@@ -333,7 +344,9 @@ final class Relocations {
             return;
         }
         if (ownership != null) {
-            ownership.claim(desk.record(session.expiryInterval(), null), publish);
+            ownership.claim(
+                    desk.record(session.expiryInterval(), null),
+                    desk.bequests().add(session.clientId(), shard::execute, publish));
         } else if (entrances.has(session.clientId()) || !desk.owners().isTold()) {
             // A session that was stored: others may have done it while this node was away.
             schedule(ASK_AGAIN, () -> claimWill(residence, publish));
@@ -357,17 +370,22 @@ final class Relocations {
     void take(String from, Frame.Take take) {
         Ownership ownership = owned.get(take.clientId());
         boolean newer = ownership != null && ownership.epoch() > take.epoch();
-        if (entrances.has(take.clientId())) {
+        boolean awaited = entrances.has(take.clientId());
+        if (awaited && !newer) {
             // It is on its way to here: what becomes of it is known then.
             late.computeIfAbsent(take.clientId(), id -> new ArrayList<>())
                     .add(new Wanted(from, take));
             return;
         }
-        if (newer) {
+        desk.bequests().execute(take.clientId());
+        if (newer && !awaited) {
             desk.send(from, Departures.nothing(take));
             return;
         }
-        owned.remove(take.clientId());
+        if (!newer) {
+            owned.remove(take.clientId());
+        }
+        // If it is newer the other was the owner before: this node asks it in turn, and gets all.
         departures.take(from, take);
     }
 
@@ -384,6 +402,7 @@ final class Relocations {
             String clientId = residence.session.clientId();
             boolean stays = residence.client != null || entrances.has(clientId);
             if (!others.isEmpty() && !stays && residence.session.expiryInterval() > 0) {
+                desk.bequests().execute(clientId);
                 departures.handOver(residence, Responsible.of(clientId, others));
             }
         }
@@ -419,6 +438,7 @@ final class Relocations {
             return;
         }
         owned.remove(clientId);
+        desk.bequests().forget(clientId);
         residence.willIsOthers = true;
         if (residence.session.expiryInterval() == 0) {
             shard.residences().dismiss(residence);

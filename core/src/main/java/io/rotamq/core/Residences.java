@@ -1,9 +1,7 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.Footprint;
@@ -11,7 +9,6 @@ import io.rotamq.core.session.PlainRoutes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Timers;
 import io.rotamq.core.share.Archive;
-import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -230,6 +227,16 @@ final class Residences {
         return packAgain(residence);
     }
 
+    /**
+     * The same for a client that is away: a will that waits for its delay goes on waiting there.
+     */
+    Luggage packWithWill(Residence residence) {
+        Will will = residence.takePendingWill();
+        goes(residence);
+        residence.pendingWill = will;
+        return packAgain(residence);
+    }
+
     private void goes(Residence residence) {
         residence.cancelExpiry();
         residence.takePendingWill();
@@ -239,7 +246,10 @@ final class Residences {
 
     /** The same of a session that was packed already, and what came for it since. */
     Luggage packAgain(Residence residence) {
-        return residence.session.relocation().pack(node.ports().clock(), residence.away, null);
+        return residence
+                .session
+                .relocation()
+                .pack(node.ports().clock(), residence.away, residence.pendingWill);
     }
 
     /** A session is wanted by another node, which starts anew. */
@@ -306,39 +316,20 @@ final class Residences {
         session.expiryInterval(record.expiry());
         residence.away = record.away();
         session.record(record.away(), null);
-        session.relocation().unpack(luggage, messages(luggage));
+        session.relocation()
+                .unpack(luggage, Unpacked.messages(luggage, shard, node.ports().clock()));
         return residence;
-    }
-
-    /** In order of arrival there, so that groups which get them back keep that order. */
-    private Map<Long, Message> messages(Luggage luggage) {
-        Map<Long, Message> messages = new HashMap<>();
-        Map<String, Publisher> publishers = new HashMap<>();
-        for (MessageRecord record : luggage.messages()) {
-            Content there = record.content();
-            Content here =
-                    new Content(
-                            there.publish(),
-                            there.publisher(),
-                            shard.publishing().nextArrival(shard.now()),
-                            there.arrived(),
-                            there.deadline());
-            Publisher publisher = publishers.computeIfAbsent(here.publisher(), Publisher::new);
-            messages.put(
-                    record.id(),
-                    Message.restored(
-                            here,
-                            here.publish(),
-                            publisher,
-                            luggage.identities().getOrDefault(record.id(), 0L),
-                            node.ports().clock()));
-        }
-        return messages;
     }
 
     /** What came for a session after it was packed. */
     void unpackRest(Residence residence, Luggage luggage) {
-        residence.session.relocation().unpackRest(luggage, messages(luggage), shard.meter());
+        residence
+                .session
+                .relocation()
+                .unpackRest(
+                        luggage,
+                        Unpacked.messages(luggage, shard, node.ports().clock()),
+                        shard.meter());
     }
 
     private void scheduleWill(Residence residence, @Nullable Will will) {
@@ -440,7 +431,7 @@ final class Residences {
         end(residence);
     }
 
-    private void publishPendingWill(Residence residence) {
+    void publishPendingWill(Residence residence) {
         Will will = residence.takePendingWill();
         if (will == null) {
             return;

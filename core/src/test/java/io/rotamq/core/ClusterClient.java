@@ -18,6 +18,7 @@ import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsuback;
 import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a node in a {@link ClusterWorld}: acknowledges what it gets at once, unless a test
@@ -58,6 +60,10 @@ final class ClusterClient implements Connection {
     }
 
     ClusterClient connect(int receiveMaximum, long expiry) {
+        return connect(receiveMaximum, expiry, false, null);
+    }
+
+    ClusterClient connect(int receiveMaximum, long expiry, boolean clean, @Nullable Will will) {
         ConnectProperties properties =
                 new ConnectProperties(
                         expiry,
@@ -70,7 +76,7 @@ final class ClusterClient implements Connection {
                         null,
                         List.of());
         client.receive(
-                new Connect(ProtocolVersion.MQTT_5, id, false, 0, properties, null, null, null));
+                new Connect(ProtocolVersion.MQTT_5, id, clean, 0, properties, will, null, null));
         return this;
     }
 

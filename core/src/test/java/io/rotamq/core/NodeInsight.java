@@ -2,9 +2,11 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** What a simulation in another package may see of a node. */
 public final class NodeInsight {
@@ -36,6 +38,11 @@ public final class NodeInsight {
         ClusterSnapshot seen = Objects.requireNonNull(node.cluster()).snapshot();
         return seen.outdated() == null
                 && seen.peers().stream().allMatch(ClusterSnapshot.PeerSnapshot::reachable);
+    }
+
+    /** The last change of a topic's retained message that a node knows; null for none. */
+    public static Frame.@Nullable Retained retained(Node node, String topic) {
+        return node.retainedStore().latest(topic);
     }
 
     /** Whether no session is on its way from or to a node. */

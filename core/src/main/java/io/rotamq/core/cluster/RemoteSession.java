@@ -370,15 +370,19 @@ final class RemoteSession implements Recipient {
     }
 
     /**
-     * Asked from time to time: it is tried if it was full, with nothing under way, all the time.
+     * Asked from time to time: it is tried if all the time it was full, with nothing under way, or
+     * paused, for its node had nothing to say.
      */
     synchronized Effect probe() {
-        boolean idle = open && !paused && window.free() == 0 && granted == answered;
+        boolean idle = paused || (open && window.free() == 0 && granted == answered);
         probes = idle ? probes + 1 : 0;
         if (probes < PROBES) {
             return Effect.NOTHING;
         }
         probes = 0;
+        if (paused) {
+            return resume();
+        }
         granted += window.adjust(1);
         return Effect.ROOM;
     }

@@ -98,4 +98,19 @@ class RemoteSessionTest {
         assertThat(session.lost(session.window().epoch(), 5)).isTrue();
         assertThat(session.isOnline()).isFalse();
     }
+
+    @Test
+    void isTriedAgainWhenNobodySaysThatItHasRoom() {
+        for (int i = 1; i <= WINDOW; i++) {
+            session.accepted(view, 0, i);
+        }
+        session.pause(view);
+        assertThat(free()).isZero();
+        Effect effect = Effect.NOTHING;
+        for (int i = 0; i < 10 && effect == Effect.NOTHING; i++) {
+            effect = session.probe();
+        }
+        assertThat(effect).isEqualTo(Effect.ROOM);
+        assertThat(free()).isOne();
+    }
 }

@@ -54,7 +54,7 @@ final class Device {
     int hops;
 
     private final World world;
-    private final Ledger ledger;
+    private final Account ledger;
     private @Nullable Wire wire;
     private boolean established;
 
@@ -98,7 +98,7 @@ final class Device {
     /** What it has to say of a delivery. */
     record Acknowledgement(Wire wire, Packet packet) {}
 
-    Device(World world, Ledger ledger, String id, long expiry, @Nullable Host home) {
+    Device(World world, Account ledger, String id, long expiry, @Nullable Host home) {
         this.world = world;
         this.ledger = ledger;
         this.id = id;
@@ -212,6 +212,11 @@ final class Device {
                 packetId,
                 -1,
                 Publish.NO_PROPERTIES);
+    }
+
+    /** What it published with that packet identifier and is not answered; null for nothing. */
+    @Nullable Message outgoing(int packetId) {
+        return outgoing.get(packetId);
     }
 
     private void send(Packet packet) {
@@ -395,6 +400,11 @@ final class Device {
     /** The broker gets a packet. */
     void handed(Wire open, Packet packet) {
         ledger.handed(open, packet);
+    }
+
+    /** It has got it. */
+    void handled(Wire open, Packet packet) {
+        ledger.handled(open, packet);
     }
 
     @Override

@@ -36,6 +36,7 @@ final class Faults {
 
     private void begin(Fault fault, Host host, Host other) {
         boolean quits = stopping != null && stopping.host() == host;
+        world.bystanders.forEach(each -> each.befalls(fault, host));
         switch (fault) {
             case BREAK -> {
                 rough(host + " > " + other + " breaks");

@@ -25,8 +25,11 @@ final class Host {
     private static final long EPOCH = 1_700_000_000_000L;
 
     final String name;
+
+    /** By how much its clock is ahead. */
+    final long skew;
+
     private final World world;
-    private final long skew;
     private @Nullable MemoryStore disk;
     private @Nullable Run process;
     private boolean paused;
@@ -159,6 +162,7 @@ final class Host {
     }
 
     private void end() {
+        world.bystanders.forEach(each -> each.ends(this));
         for (DropReason reason : DropReason.values()) {
             dropped.merge(reason, node().dropped(reason), Long::sum);
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * What the broker owes, and what it did. Some rules hold at every moment; others are looked at when
  * all is at rest, for all that was published since that was so last.
  */
-final class Ledger {
+final class Ledger implements Account {
     /** Reasons for which something may be lost that was acknowledged to its publisher. */
     private static final Set<DropReason> ACCOUNTING =
             EnumSet.complementOf(
@@ -58,8 +58,8 @@ final class Ledger {
         this.devices = devices;
     }
 
-    /** Whether more than connections may have broken since all was at rest. */
-    boolean isRough() {
+    @Override
+    public boolean isRough() {
         return rough;
     }
 
@@ -83,7 +83,8 @@ final class Ledger {
 
     // ---- what clients see
 
-    void refused(Device device, ReasonCode code) {
+    @Override
+    public void refused(Device device, ReasonCode code) {
         Wire wire = device.wire();
         boolean stopped = wire != null && wire.isLost();
         if (!rough && !stopped && !world.plan.faults().contains(Plan.Fault.WATCH)) {
@@ -91,8 +92,8 @@ final class Ledger {
         }
     }
 
-    /** The broker has sent CONNACK on a connection. */
-    void entered(Wire open) {
+    @Override
+    public void entered(Wire open) {
         for (Wire other : world.wires) {
             if (other.device == open.device && other != open && other.isServed() && !rough) {
                 throw violation(
@@ -101,8 +102,8 @@ final class Ledger {
         }
     }
 
-    /** A client has read its CONNACK. */
-    void connected(Device device, boolean present, boolean mayBeNew) {
+    @Override
+    public void connected(Device device, boolean present, boolean mayBeNew) {
         if (!present && device.generation > 0 && !mayBeNew && !rough) {
             throw violation("%s has lost its session".formatted(device));
         }
@@ -111,8 +112,9 @@ final class Ledger {
         }
     }
 
-    /** A client got a message, not as a repeat; {@code before} in the same session already. */
-    void received(int number, Arrival arrival, Reception reception, @Nullable Reception before) {
+    @Override
+    public void received(
+            int number, Arrival arrival, Reception reception, @Nullable Reception before) {
         receptions++;
         Message message = messages.find(number);
         if (message == null) {
@@ -142,8 +144,8 @@ final class Ledger {
         return message.crashed || (reception != null && reception.crashed);
     }
 
-    /** The broker gets a packet of a client. */
-    void handed(Wire open, Packet packet) {
+    @Override
+    public void handed(Wire open, Packet packet) {
         switch (packet) {
             case Puback(var packetId, var _, var _) -> done(open, packetId);
             case Pubrec(var packetId, var _, var _) -> done(open, packetId);

@@ -3,7 +3,6 @@ package io.rotamq.core.several;
 import io.rotamq.core.NodeInsight;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
-import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +24,8 @@ final class Life {
     private final List<Device> devices = new ArrayList<>();
     private final List<Device> publishers = new ArrayList<>();
     private final List<Device> auditors = new ArrayList<>();
+    private final @Nullable Wills wills;
+    private final @Nullable Keepsakes keepsakes;
 
     Life(Plan plan, @Nullable List<String> log) {
         world = new World(plan, log);
@@ -32,13 +33,19 @@ final class Life {
         ledger = new Ledger(world, devices);
         faults = new Faults(world, ledger);
         populate();
+        wills = isWithout("wills") ? null : new Wills(world, ledger, faults::refuses);
+        keepsakes = isWithout("retained") ? null : new Keepsakes(world, ledger, faults::refuses);
+    }
+
+    /** Whether a part of the world is left out, to see whose failure it is. */
+    private static boolean isWithout(String part) {
+        return System.getProperty("sim.without", "").contains(part);
     }
 
     private void populate() {
         for (Host host : world.hosts()) {
             Device auditor = device("auditor-" + host, NEVER_ENDING, host);
             auditor.wanted.put(1, new Wanted("t/#", 1));
-            auditor.wanted.put(2, new Wanted("w/#", 1));
             auditors.add(auditor);
         }
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -84,6 +91,12 @@ final class Life {
             }
             rest();
             ledger.check();
+            if (wills != null) {
+                wills.check(this::settle);
+            }
+            if (keepsakes != null) {
+                keepsakes.check(this::settle);
+            }
             probe();
         }
         leave();
@@ -92,6 +105,12 @@ final class Life {
     // ---- turmoil
 
     private void step() {
+        if (wills != null) {
+            wills.step();
+        }
+        if (keepsakes != null) {
+            keepsakes.step();
+        }
         int choice = random.nextInt(100);
         if (choice < 62) {
             world.step();
@@ -134,12 +153,8 @@ final class Life {
     private void connect(Device device, boolean clean) {
         Host host = device.home == null ? world.pick(world.hosts()) : device.home;
         if (host.isWorking() && !faults.refuses(host)) {
-            device.connect(host, clean || device.expiry == 0, 1 + random.nextInt(10), will());
+            device.connect(host, clean || device.expiry == 0, 1 + random.nextInt(10), null);
         }
-    }
-
-    private @Nullable Will will() {
-        return null;
     }
 
     // ---- rest
@@ -167,7 +182,7 @@ final class Life {
         while (busy) {
             world.drain();
             busy = false;
-            for (Device device : devices) {
+            for (Device device : everybody()) {
                 while (device.read()) {
                     busy = true;
                 }
@@ -184,7 +199,21 @@ final class Life {
                 connect(device, false);
             }
         }
+        if (wills != null) {
+            wills.watch();
+        }
         world.drain();
+    }
+
+    private List<Device> everybody() {
+        List<Device> everybody = new ArrayList<>(devices);
+        if (wills != null) {
+            everybody.addAll(wills.devices());
+        }
+        if (keepsakes != null) {
+            everybody.addAll(keepsakes.devices());
+        }
+        return everybody;
     }
 
     /** What keeps all from being at rest; null for nothing. */
@@ -251,7 +280,13 @@ final class Life {
     // ---- the end
 
     private void leave() {
-        for (Device device : devices) {
+        if (wills != null) {
+            wills.gather(this::settle);
+        }
+        if (keepsakes != null) {
+            keepsakes.clear(this::settle);
+        }
+        for (Device device : everybody()) {
             device.disconnect(0);
         }
         for (int i = 0; i < 40; i++) {

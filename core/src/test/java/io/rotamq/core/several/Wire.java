@@ -96,6 +96,11 @@ final class Wire implements Connection {
         return entered && !closed && !over && !isLost();
     }
 
+    /** Whether the broker has closed it, or knows that it is gone. */
+    boolean isEnded() {
+        return closed || over || isLost();
+    }
+
     /** Whether the broker has not heard yet that it is gone. */
     boolean isHeld() {
         return !over && isLive();
@@ -125,12 +130,14 @@ final class Wire implements Connection {
         Packet packet = toServer.poll();
         if (closed || packet == null) {
             over = true;
+            world.log(() -> this + " is lost");
             told.closed();
             return;
         }
         world.log(() -> this + " -> " + Trace.of(packet));
         device.handed(this, packet);
         told.receive(packet);
+        device.handled(this, packet);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.rotamq.core.port.DropReason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -28,6 +29,7 @@ final class World {
     final SimRegistries registries;
     final SimNetwork network;
     final List<Wire> wires = new ArrayList<>();
+    final List<Bystander> bystanders = new ArrayList<>();
     private final Map<String, Host> hosts = new LinkedHashMap<>();
     private final @Nullable List<String> log;
     private long now;
@@ -50,6 +52,13 @@ final class World {
 
     long now() {
         return now;
+    }
+
+    /** By how much the clocks of machines differ. */
+    long skew() {
+        LongSummaryStatistics skews =
+                hosts.values().stream().mapToLong(host -> host.skew).summaryStatistics();
+        return skews.getMax() - skews.getMin();
     }
 
     void log(Supplier<String> line) {
@@ -140,6 +149,7 @@ final class World {
         if (plan.prompt() && late > PROMPT) {
             drain();
         }
+        bystanders.forEach(Bystander::passing);
         now += millis;
         registries.advance(millis);
         hosts.values().forEach(Host::tick);

@@ -1,0 +1,30 @@
+package io.rotamq.core.several;
+
+import io.rotamq.core.several.Messages.Reception;
+import io.rotamq.core.several.Wire.Arrival;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.ReasonCode;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps account of what devices see, and of what the broker hears from them. */
+interface Account {
+    /** Whether more than connections may have broken since all was at rest. */
+    boolean isRough();
+
+    default void refused(Device device, ReasonCode code) {}
+
+    /** The broker has sent CONNACK on a connection. */
+    default void entered(Wire open) {}
+
+    /** A client has read its CONNACK. */
+    default void connected(Device device, boolean present, boolean mayBeNew) {}
+
+    /** A client got a message, not as a repeat; {@code before} in the same session already. */
+    void received(int number, Arrival arrival, Reception reception, @Nullable Reception before);
+
+    /** The broker is about to get a packet of a client. */
+    default void handed(Wire open, Packet packet) {}
+
+    /** The broker has got it. */
+    default void handled(Wire open, Packet packet) {}
+}
