@@ -2,7 +2,7 @@ package io.rotamq.cluster;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.rotamq.core.cluster.Registry.Entry;
+import io.rotamq.core.registry.Registry.Entry;
 
 /**
  * How the registry's keys look in etcd. Beside them lie <em>fences</em>, one for each process, that

@@ -5,7 +5,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.EtcdSettings.Endpoint;
-import io.rotamq.core.cluster.Registry;
+import io.rotamq.core.registry.Registry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

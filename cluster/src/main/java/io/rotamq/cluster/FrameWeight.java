@@ -1,8 +1,8 @@
 package io.rotamq.cluster;
 
-import io.rotamq.core.cluster.Carried;
-import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.api.WatchResponse;
 import io.rotamq.core.cluster.Outcome;
-import io.rotamq.core.cluster.Registry.Write;
+import io.rotamq.core.registry.Registry.Write;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

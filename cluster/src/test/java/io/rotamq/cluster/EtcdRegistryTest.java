@@ -1,7 +1,7 @@
 package io.rotamq.cluster;
 
-import io.rotamq.core.cluster.Registry;
 import io.rotamq.core.cluster.RegistryContract;
+import io.rotamq.core.registry.Registry;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

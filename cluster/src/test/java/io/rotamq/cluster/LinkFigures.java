@@ -2,9 +2,9 @@ package io.rotamq.cluster;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.rotamq.core.cluster.Ear;
-import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.cluster.Frames;
-import io.rotamq.core.cluster.Link;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;

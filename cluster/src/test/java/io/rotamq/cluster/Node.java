@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.core.cluster.Outcome;
-import io.rotamq.core.cluster.Registry;
-import io.rotamq.core.cluster.Registry.Write;
 import io.rotamq.core.cluster.Replica;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
-import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.owner.Owners;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.Timers.Timer;

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
-import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.owner.Entrances;
 import io.rotamq.core.owner.Latest;
 import io.rotamq.core.owner.Owners;

@@ -2,11 +2,11 @@ package io.rotamq.core;
 
 import io.rotamq.core.RetainedStore.Outcome;
 import io.rotamq.core.cluster.Crossing;
-import io.rotamq.core.cluster.Frame;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.Passage;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.index.TopicCache;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;

@@ -1,8 +1,7 @@
 package io.rotamq.core;
 
-import io.rotamq.core.cluster.Frame;
-import io.rotamq.core.cluster.Responsible;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.owner.Entrances;
 import io.rotamq.core.owner.Entrances.Entrance;
 import io.rotamq.core.owner.Entrances.Wish;
@@ -10,6 +9,7 @@ import io.rotamq.core.owner.OwnerRecord;
 import io.rotamq.core.owner.Owners;
 import io.rotamq.core.owner.Ownership;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.registry.Responsible;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Timers.Timer;
 import io.rotamq.core.strategy.Publisher;

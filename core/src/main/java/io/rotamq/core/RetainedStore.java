@@ -2,15 +2,15 @@ package io.rotamq.core;
 
 import io.rotamq.core.RetainedVersions.Stamp;
 import io.rotamq.core.RetainedVersions.State;
-import io.rotamq.core.cluster.Frame;
-import io.rotamq.core.cluster.Frame.RetainedDigest.Known;
-import io.rotamq.core.cluster.Frame.Version;
 import io.rotamq.core.cluster.RetainedTopics;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.RetainedRecord;
 import io.rotamq.core.durable.RetainedRecord.Mark;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.index.RetainedMessages;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.share.Archive;

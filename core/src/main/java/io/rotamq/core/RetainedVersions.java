@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
-import io.rotamq.core.cluster.Frame.RetainedDigest.Known;
-import io.rotamq.core.cluster.Frame.Version;
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.Crossing;
-import io.rotamq.core.cluster.Frame.Version;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;

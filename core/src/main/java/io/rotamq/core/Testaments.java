@@ -1,11 +1,11 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterPorts;
-import io.rotamq.core.cluster.Registry;
-import io.rotamq.core.cluster.Responsible;
 import io.rotamq.core.owner.OtherNodes;
 import io.rotamq.core.owner.OwnerRecord;
 import io.rotamq.core.owner.Owners;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Responsible;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;

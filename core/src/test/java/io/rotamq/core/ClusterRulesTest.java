@@ -3,9 +3,9 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
-import io.rotamq.core.cluster.Keys;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.registry.Keys;
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.mqtt.topic.TopicFilter;

@@ -2,7 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.cluster.Crossing;
-import io.rotamq.core.cluster.Frame;
+import io.rotamq.core.link.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -13,7 +13,7 @@ import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSnapshot;
-import io.rotamq.core.cluster.Registry;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.server.admin.Membership;
 import io.rotamq.server.admin.MetricsSink;
 import io.rotamq.server.admin.MetricsSource;

@@ -122,7 +122,8 @@ class ModulesTest {
                         onlyDependOnClassesThat(
                                 resideInAnyPackage(
                                                 "io.rotamq.cluster..",
-                                                "io.rotamq.core.cluster",
+                                                "io.rotamq.core.link",
+                                                "io.rotamq.core.registry",
                                                 "io.rotamq.mqtt",
                                                 "io.rotamq.mqtt.topic",
                                                 "java..",

@@ -1,8 +1,13 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Frame.Verdict;
-import io.rotamq.core.cluster.Registry.Change;
-import io.rotamq.core.cluster.Registry.Entry;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.Announcements;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Responsible;
 import io.rotamq.core.session.Routes.Announcer;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -12,7 +17,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class Cluster {
     /** Other nodes that one can have messages for plain subscribers go to. */
     public static final int MOST_PEERS = Peers.SLOTS;
-
-    /** Groups that are kept in mind for each peer. */
-    private static final int KNOWN_GROUPS = 4_096;
 
     private final ClusterPorts ports;
     private final LocalNode node;
@@ -84,7 +85,7 @@ public final class Cluster {
 
     /** Listens to the others, and tells them that this node is there. */
     public void begin() {
-        ports.link().listen(new Hearing());
+        ports.link().listen(new Hearing(this, node, index, neighbours, sessionFrames));
         ports.registry().watch(new Watching());
         announcements.begin(
                 new NodeRecord(
@@ -252,7 +253,7 @@ public final class Cluster {
         }
     }
 
-    private void onEveryShard(Consumer<Crossing> action) {
+    void onEveryShard(Consumer<Crossing> action) {
         for (int i = 0; i < node.shards(); i++) {
             Crossing crossing = node.crossing(i);
             node.execute(i, () -> action.accept(crossing));
@@ -337,190 +338,6 @@ public final class Cluster {
             announcements.leaseLost();
             // Others may have taken over meanwhile.
             onEveryShard(crossing -> crossing.lanes().reconsider(true));
-        }
-    }
-
-    /** Hears the peers, each on one thread at a time. */
-    private final class Hearing implements Link.Listener {
-        @Override
-        public void received(String from, Frame frame) {
-            Peer peer = peers.get(from);
-            peer.heard();
-            switch (frame) {
-                case Frame.Directed directed -> arrives(peer, directed);
-                case Frame.Plain plain -> arrives(peer, plain);
-                case Frame.Answer answer -> answered(peer, answer);
-                case Frame.Room room -> neighbours.room(peer, room.members(), ++peer.said);
-                case Frame.Lane lane -> arrives(peer, lane);
-                case Frame.Over over ->
-                        atLanes(
-                                peer,
-                                over.group(),
-                                (lanes, group) -> lanes.over(group, over.message()));
-                case Frame.LanesHeld held ->
-                        atLanes(
-                                peer,
-                                held.group(),
-                                (lanes, group) -> lanes.held(peer, group, held));
-                case Frame.LanesWanted wanted -> wanted(peer, wanted);
-                case Frame.Leaving word -> {
-                    peer.leaves(word.incarnation());
-                    onEveryShard(crossing -> crossing.lanes().reconsider(false));
-                }
-                case Frame.Retained change -> arrives(peer, change);
-                case Frame.RetainedDigest digest ->
-                        node.execute(0, () -> retained.digest(peer, digest));
-                case Frame.RetainedWanted wanted ->
-                        node.execute(0, () -> retained.wanted(peer, wanted));
-                case Frame.Take _, Frame.Session _, Frame.Handover _, Frame.Moved _ -> {
-                    if (sessionFrames != null) {
-                        sessionFrames.received(from, frame);
-                    }
-                }
-            }
-        }
-
-        private @Nullable Group group(Peer peer, String name) {
-            Group known = peer.groups.get(name);
-            if (known != null && !known.hasEnded()) {
-                return known;
-            }
-            SubscriptionFilter filter = SubscriptionFilter.parse(name);
-            String shareName = filter == null ? null : filter.shareName();
-            Group found =
-                    filter == null || shareName == null
-                            ? null
-                            : node.routes().group(shareName, filter.filter());
-            if (found == null) {
-                peer.groups.remove(name);
-            } else {
-                if (peer.groups.size() >= KNOWN_GROUPS) {
-                    peer.groups.clear();
-                }
-                peer.groups.put(name, found);
-            }
-            return found;
-        }
-
-        private void atLanes(Peer peer, String name, BiConsumer<Lanes, Group> action) {
-            Group group = group(peer, name);
-            if (group != null) {
-                Crossing crossing = node.crossing(group.owner());
-                node.execute(group.owner(), () -> action.accept(crossing.lanes(), group));
-            }
-        }
-
-        private void wanted(Peer peer, Frame.LanesWanted frame) {
-            Group group = group(peer, frame.group());
-            int shard = group == null ? 0 : group.owner();
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, () -> crossing.lanes().wanted(peer, group, frame));
-        }
-
-        private void arrives(Peer peer, Frame.Lane frame) {
-            if (!isNew(peer, frame.id(), frame.message())) {
-                return;
-            }
-            if (group(peer, frame.group()) == null) {
-                peer.recognition().answered(frame.id(), Verdict.NOT_OWNER);
-                answer(peer, frame.id(), Verdict.NOT_OWNER);
-            } else {
-                atLanes(peer, frame.group(), (lanes, group) -> lanes.arrives(peer, group, frame));
-            }
-        }
-
-        private void arrives(Peer peer, Frame.Directed frame) {
-            int shard = node.shardOf(frame.member());
-            if (!isNew(peer, frame.id(), frame.message())) {
-                return;
-            }
-            if (shard < 0) {
-                peer.recognition().answered(frame.id(), Verdict.GONE);
-                answer(peer, frame.id(), Verdict.GONE);
-                return;
-            }
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, () -> crossing.directed(peer, frame));
-        }
-
-        /** Messages of one publisher stay in order. */
-        private void arrives(Peer peer, Frame.Plain frame) {
-            if (isNew(peer, frame.id(), frame.message())) {
-                int shard = shard(frame.message());
-                Crossing crossing = node.crossing(shard);
-                node.execute(shard, () -> crossing.plain(peer, frame));
-            }
-        }
-
-        /** Before the message itself, which is for plain subscribers. */
-        private void arrives(Peer peer, Frame.Retained frame) {
-            int shard = shard(frame.message());
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, () -> crossing.retained(peer, frame));
-        }
-
-        private int shard(Carried message) {
-            return Math.floorMod(message.publisher().hashCode(), node.shards());
-        }
-
-        /** What was answered before is answered in the same way. */
-        private boolean isNew(Peer peer, long id, Carried message) {
-            if (message.publish().qos() == 0) {
-                return true;
-            }
-            return switch (peer.recognition().arrives(id)) {
-                case Recognition.New() -> true;
-                case Recognition.UnderWay() -> {
-                    repeated(id);
-                    yield false;
-                }
-                case Recognition.Answered(Verdict verdict) -> {
-                    repeated(id);
-                    answer(peer, id, verdict);
-                    yield false;
-                }
-            };
-        }
-
-        private void repeated(long id) {
-            int shard = Math.floorMod(id, node.shards());
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, crossing::countRepeat);
-        }
-
-        private void answer(Peer peer, long id, Verdict verdict) {
-            ports.link().send(peer.name(), new Frame.Answer(id, verdict, 0));
-        }
-
-        private void answered(Peer peer, Frame.Answer answer) {
-            int shard = Ids.shard(answer.id());
-            long order = ++peer.said;
-            if (shard < node.shards()) {
-                Crossing crossing = node.crossing(shard);
-                node.execute(shard, () -> crossing.answered(peer, answer, order));
-            }
-        }
-
-        /** First every shard sends again what it holds, and then new messages go there. */
-        @Override
-        public void up(String to, long incarnation) {
-            Peer peer = peers.get(to);
-            long stream = index.stream(peer, incarnation);
-            AtomicInteger left = new AtomicInteger(node.shards());
-            onEveryShard(
-                    crossing -> {
-                        crossing.up(peer, incarnation);
-                        if (left.decrementAndGet() == 0) {
-                            index.opened(peer, stream);
-                        }
-                    });
-        }
-
-        @Override
-        public void down(String to, String reason) {
-            Peer peer = peers.get(to);
-            index.closed(peer);
-            onEveryShard(crossing -> crossing.down(peer));
         }
     }
 

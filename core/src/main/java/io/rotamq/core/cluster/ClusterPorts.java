@@ -1,5 +1,8 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.Link;
+import io.rotamq.core.registry.Registry;
+
 /**
  * The surroundings of a node that is one of several.
  *

@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.registry.NodeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.durable.Keep;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;

@@ -1,7 +1,10 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Registry.Change;
-import io.rotamq.core.cluster.Registry.Entry;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.MemberRecord;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,12 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Frame.Verdict;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.Verdict;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;

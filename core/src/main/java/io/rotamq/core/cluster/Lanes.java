@@ -1,7 +1,11 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.registry.Responsible;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyHolds;
 import io.rotamq.core.strategy.Message;

@@ -1,6 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.durable.Journal;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;

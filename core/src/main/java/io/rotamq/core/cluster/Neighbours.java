@@ -1,7 +1,12 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.RemoteSession.Effect;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.registry.MemberRecord;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;

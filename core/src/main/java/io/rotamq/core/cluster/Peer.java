@@ -1,5 +1,8 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.Recognition;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;

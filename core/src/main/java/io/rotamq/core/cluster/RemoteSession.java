@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;

@@ -1,9 +1,11 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Frame.RetainedDigest;
-import io.rotamq.core.cluster.Frame.RetainedDigest.Known;
-import io.rotamq.core.cluster.Frame.RetainedWanted;
-import io.rotamq.core.cluster.Link.Sent;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.RetainedDigest;
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.RetainedWanted;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.link.Link.Sent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

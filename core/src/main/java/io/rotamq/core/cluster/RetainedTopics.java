@@ -1,7 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Frame.RetainedDigest.Known;
-import io.rotamq.core.cluster.Frame.Version;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

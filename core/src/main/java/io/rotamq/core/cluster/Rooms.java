@@ -1,6 +1,8 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;

@@ -1,6 +1,6 @@
 package io.rotamq.core.owner;
 
-import io.rotamq.core.cluster.Facts;
+import io.rotamq.core.registry.Facts;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;

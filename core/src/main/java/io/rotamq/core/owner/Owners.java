@@ -1,10 +1,10 @@
 package io.rotamq.core.owner;
 
 import io.rotamq.core.cluster.Cluster.OwnerFacts;
-import io.rotamq.core.cluster.Keys;
-import io.rotamq.core.cluster.Registry;
-import io.rotamq.core.cluster.Registry.Entry;
-import io.rotamq.core.cluster.Registry.Write;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Registry.Write;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.rotamq.core.owner;
 
-import io.rotamq.core.cluster.Registry.Entry;
+import io.rotamq.core.registry.Registry.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;

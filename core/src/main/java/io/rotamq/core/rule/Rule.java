@@ -1,7 +1,7 @@
 package io.rotamq.core.rule;
 
-import io.rotamq.core.cluster.Facts;
-import io.rotamq.core.cluster.Keys;
+import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.Keys;
 import java.util.Map;
 
 /**

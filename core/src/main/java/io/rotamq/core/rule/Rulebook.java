@@ -1,10 +1,10 @@
 package io.rotamq.core.rule;
 
 import io.rotamq.core.cluster.Cluster.RuleFacts;
-import io.rotamq.core.cluster.Keys;
-import io.rotamq.core.cluster.Registry;
-import io.rotamq.core.cluster.Registry.Entry;
-import io.rotamq.core.cluster.Registry.Write;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Registry.Write;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

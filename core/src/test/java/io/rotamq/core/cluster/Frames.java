@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.lang.reflect.ParameterizedType;

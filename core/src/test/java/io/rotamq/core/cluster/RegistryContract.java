@@ -3,10 +3,11 @@ package io.rotamq.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.cluster.Registry.Change;
-import io.rotamq.core.cluster.Registry.Entry;
-import io.rotamq.core.cluster.Registry.State;
-import io.rotamq.core.cluster.Registry.Write;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Registry.State;
+import io.rotamq.core.registry.Registry.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

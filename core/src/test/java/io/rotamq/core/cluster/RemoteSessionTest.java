@@ -3,6 +3,8 @@ package io.rotamq.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.RemoteSession.Effect;
+import io.rotamq.core.registry.MemberRecord;
+import io.rotamq.core.registry.NodeRecord;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

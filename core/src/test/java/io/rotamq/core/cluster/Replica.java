@@ -1,7 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Registry.Change;
-import io.rotamq.core.cluster.Registry.Entry;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

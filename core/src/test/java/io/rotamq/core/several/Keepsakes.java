@@ -1,8 +1,8 @@
 package io.rotamq.core.several;
 
 import io.rotamq.core.NodeInsight;
-import io.rotamq.core.cluster.Frame;
-import io.rotamq.core.cluster.Frame.Version;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;

@@ -1,6 +1,6 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.cluster.Frame;
+import io.rotamq.core.link.Frame;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;

@@ -1,7 +1,7 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.cluster.Frame;
-import io.rotamq.core.cluster.Link;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 
 /** A node's link that tells what goes over it. */
 final class TracedLink implements Link {

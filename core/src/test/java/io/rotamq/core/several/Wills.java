@@ -1,8 +1,8 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.cluster.Facts;
-import io.rotamq.core.cluster.Keys;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.Keys;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;

@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.registry;
 
 /**
  * A node that is there.
@@ -9,7 +9,7 @@ package io.rotamq.core.cluster;
  * @param software version of the broker, for operators
  */
 public record NodeRecord(long incarnation, String address, int protocol, String software) {
-    static NodeRecord parse(String text) {
+    public static NodeRecord parse(String text) {
         Facts facts = Facts.parse(text);
         return new NodeRecord(
                 facts.number("incarnation", 0),

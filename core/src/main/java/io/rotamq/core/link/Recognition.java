@@ -1,6 +1,6 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.link;
 
-import io.rotamq.core.cluster.Frame.Verdict;
+import io.rotamq.core.link.Frame.Verdict;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * sends again is not taken twice. Each shard of the peer counts for itself, so each has a ring of
  * its own. Shared by the link's thread and the shards: everything under the monitor.
  */
-final class Recognition {
+public final class Recognition {
     /** More than a shard of a peer may have unanswered ({@link Ids#MOST_OPEN}). */
     private static final int RING = 1 << 14;
 
@@ -24,21 +24,21 @@ final class Recognition {
     }
 
     /** What is known of an identifier. */
-    sealed interface Known {}
+    public sealed interface Known {}
 
     /** Never seen, or so long ago that nobody sends it again. */
-    record New() implements Known {}
+    public record New() implements Known {}
 
     /** It will be answered. */
-    record UnderWay() implements Known {}
+    public record UnderWay() implements Known {}
 
-    record Answered(Verdict verdict) implements Known {}
+    public record Answered(Verdict verdict) implements Known {}
 
     private static final Known NEW = new New();
     private static final Known IS_UNDER_WAY = new UnderWay();
 
     /** A message arrives; if it is new it is under way from now on. */
-    synchronized Known arrives(long id) {
+    public synchronized Known arrives(long id) {
         Ring ring = ring(id);
         int at = at(id);
         if (ring.ids[at] == id) {
@@ -51,7 +51,7 @@ final class Recognition {
     }
 
     @SuppressWarnings("EnumOrdinal") // of a table that lives as long as the process
-    synchronized void answered(long id, Verdict verdict) {
+    public synchronized void answered(long id, Verdict verdict) {
         Ring ring = ring(id);
         int at = at(id);
         if (ring.ids[at] == id) {
@@ -60,7 +60,7 @@ final class Recognition {
     }
 
     /** Another process of the peer begins, and nothing of the one before comes any more. */
-    synchronized void clear() {
+    public synchronized void clear() {
         Arrays.fill(rings, null);
     }
 

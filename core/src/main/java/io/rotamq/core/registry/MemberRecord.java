@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.registry;
 
 import java.util.List;
 
@@ -21,7 +21,7 @@ public record MemberRecord(
         int window,
         long largest,
         List<String> keys) {
-    static MemberRecord parse(String text) {
+    public static MemberRecord parse(String text) {
         Facts facts = Facts.parse(text);
         String keys = facts.text("keys", "");
         return new MemberRecord(

@@ -1,8 +1,8 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.registry;
 
-import io.rotamq.core.cluster.Fact.Agreement;
-import io.rotamq.core.cluster.Registry.Entry;
-import io.rotamq.core.cluster.Registry.Write;
+import io.rotamq.core.registry.Fact.Agreement;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.core.session.Routes.Announcer;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Attachment;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * what the registry does not hold is written again until it does. Everything under the monitor;
  * writes of one key are handed over in the order of the changes.
  */
-final class Announcements implements Announcer {
+public final class Announcements implements Announcer {
     private static final long RETRY = 1_000;
 
     private final String node;
@@ -36,29 +36,29 @@ final class Announcements implements Announcer {
     private boolean begun;
     private long nextRetry;
 
-    Announcements(String node, Registry registry) {
+    public Announcements(String node, Registry registry) {
         this.node = node;
         this.registry = registry;
     }
 
     /** What was said so far is written, and what is said from now on at once. */
-    synchronized void begin(NodeRecord record) {
+    public synchronized void begin(NodeRecord record) {
         begun = true;
         want(fact(new Keys.OfNode(node)), record.toString());
         rewrite();
     }
 
     /** Writes that were handed to the registry, for operators. */
-    long writes() {
+    public long writes() {
         return writes.get();
     }
 
     /** What the registry is not known to say. */
-    synchronized int unheld() {
+    public synchronized int unheld() {
         return (int) facts.values().stream().filter(fact -> !fact.held).count();
     }
 
-    synchronized int size() {
+    public synchronized int size() {
         return facts.size();
     }
 
@@ -181,7 +181,7 @@ final class Announcements implements Announcer {
     }
 
     /** Writes again what failed, from time to time. */
-    synchronized void tick(long now) {
+    public synchronized void tick(long now) {
         if (begun && now >= nextRetry) {
             nextRetry = now + RETRY;
             rewrite();
@@ -197,7 +197,7 @@ final class Announcements implements Announcer {
     }
 
     /** All that was leased is gone. */
-    synchronized void leaseLost() {
+    public synchronized void leaseLost() {
         for (Fact fact : List.copyOf(facts.values())) {
             if (fact.value == null) {
                 fact.held = true;
@@ -215,7 +215,7 @@ final class Announcements implements Announcer {
      *
      * @return members of which it is known now since when they are there
      */
-    synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
+    public synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
         List<Member> aged = new ArrayList<>(0);
         Map<String, Entry> present = new HashMap<>();
         own.forEach(entry -> present.put(entry.key(), entry));
@@ -243,7 +243,7 @@ final class Announcements implements Announcer {
     }
 
     /** The registry says this of a key of this node; the member that it is about, if any. */
-    synchronized @Nullable Member seen(Entry entry) {
+    public synchronized @Nullable Member seen(Entry entry) {
         Fact fact = facts.get(entry.key());
         if (fact == null || !entry.value().equals(fact.value)) {
             return null;
@@ -266,7 +266,7 @@ final class Announcements implements Announcer {
      * Runs an action once others can know of these subscriptions of a client; false if they can
      * already.
      */
-    synchronized boolean await(
+    public synchronized boolean await(
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
         List<Fact> open = new ArrayList<>(0);
         for (SubscriptionFilter filter : subscriptions) {

@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.link;
 
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.strategy.Message;

@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.link;
 
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Publish;
@@ -17,7 +17,7 @@ public record Carried(Publish publish, String publisher, long identity, long rem
     private static final byte[] NOTHING = {};
 
     /** What says which routing key a message has, and tells it from others. */
-    static Carried withoutPayload(Message message, long now) {
+    public static Carried withoutPayload(Message message, long now) {
         Carried whole = of(message, now);
         Publish publish = whole.publish();
         Publish empty =
@@ -34,7 +34,7 @@ public record Carried(Publish publish, String publisher, long identity, long rem
     }
 
     /** A message on its way from here. */
-    static Carried of(Message message, long now) {
+    public static Carried of(Message message, long now) {
         Publish publish = message.publish();
         Publish bare =
                 publish.packetId() == 0 && !publish.dup()

@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.registry;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.link;
 
 /**
  * Carries frames between this node and its peers: in order for each peer and sending thread, in
