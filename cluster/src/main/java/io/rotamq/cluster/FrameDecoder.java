@@ -5,6 +5,8 @@ import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Answer;
 import io.rotamq.core.link.Frame.Directed;
+import io.rotamq.core.link.Frame.Flush;
+import io.rotamq.core.link.Frame.Flushed;
 import io.rotamq.core.link.Frame.Handover;
 import io.rotamq.core.link.Frame.Lane;
 import io.rotamq.core.link.Frame.LanesHeld;
@@ -12,7 +14,6 @@ import io.rotamq.core.link.Frame.LanesWanted;
 import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
 import io.rotamq.core.link.Frame.Over;
-import io.rotamq.core.link.Frame.Place;
 import io.rotamq.core.link.Frame.Plain;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
@@ -63,16 +64,19 @@ final class FrameDecoder {
             case FrameType.ANSWER -> new Answer(in.varint(), verdict(in), in.varint32());
             case FrameType.OVER -> new Over(in.text(), in.u64());
             case FrameType.ROOM -> room(in);
-            case FrameType.LANE -> new Lane(in.varint(), in.text(), place(in), message(in));
+            case FrameType.LANE ->
+                    new Lane(in.varint(), in.text(), in.varint(), in.varint(), message(in));
             case FrameType.LANES_WANTED -> new LanesWanted(in.text(), in.varint());
             case FrameType.LANES_HELD ->
-                    new LanesHeld(in.text(), in.varint(), messages(in), in.flag());
+                    new LanesHeld(in.text(), in.varint(), in.varint(), messages(in), in.flag());
             case FrameType.LEAVING -> new Leaving(in.varint());
-            case FrameType.TAKE -> new Take(in.varint(), in.text(), in.varint(), in.flag());
-            case FrameType.SESSION ->
-                    new Session(in.varint(), in.text(), in.flag(), items(in), in.flag());
+            case FrameType.TAKE ->
+                    new Take(in.varint(), in.text(), in.varint(), in.flag(), in.u64());
+            case FrameType.SESSION -> new Session(in.varint(), in.flag(), items(in), in.flag());
             case FrameType.HANDOVER -> new Handover(in.varint(), in.text(), items(in), in.flag());
-            case FrameType.MOVED -> new Moved(in.varint(), in.text(), verdict(in));
+            case FrameType.MOVED -> new Moved(in.varint(), verdict(in), in.varint());
+            case FrameType.FLUSH -> new Flush(in.varint(), in.varint());
+            case FrameType.FLUSHED -> new Flushed(in.varint());
             case FrameType.RETAINED -> new Retained(in.varint(), message(in), version(in));
             case FrameType.RETAINED_DIGEST -> digest(in);
             case FrameType.RETAINED_WANTED -> new RetainedWanted(texts(in));
@@ -145,16 +149,6 @@ final class FrameDecoder {
         boolean retain = (flags & FrameEncoder.RETAIN) != 0;
         Publish publish = new Publish(topic, in.blob(), qos, retain, false, 0, expiry, properties);
         return new Carried(publish, publisher, identity, remaining);
-    }
-
-    private static Place place(WireReader in) throws BadFrameException {
-        int code = in.u8();
-        return switch (code) {
-            case 0 -> Place.LAST;
-            case 1 -> Place.BEFORE_NEW;
-            case 2 -> Place.FIRST;
-            default -> throw new BadFrameException("place " + code);
-        };
     }
 
     private static Verdict verdict(WireReader in) throws BadFrameException {

@@ -5,6 +5,8 @@ import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Answer;
 import io.rotamq.core.link.Frame.Directed;
+import io.rotamq.core.link.Frame.Flush;
+import io.rotamq.core.link.Frame.Flushed;
 import io.rotamq.core.link.Frame.Handover;
 import io.rotamq.core.link.Frame.Lane;
 import io.rotamq.core.link.Frame.LanesHeld;
@@ -12,7 +14,6 @@ import io.rotamq.core.link.Frame.LanesWanted;
 import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
 import io.rotamq.core.link.Frame.Over;
-import io.rotamq.core.link.Frame.Place;
 import io.rotamq.core.link.Frame.Plain;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
@@ -25,7 +26,7 @@ import io.rotamq.core.link.Frame.Version;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 
-/** Writes the core's frames in version 1; {@link FrameDecoder} reads them. */
+/** Writes the core's frames in version 2; {@link FrameDecoder} reads them. */
 final class FrameEncoder {
     static final int QOS = 3;
     static final int RETAIN = 1 << 2;
@@ -51,12 +52,16 @@ final class FrameEncoder {
                             out.begin(FrameType.LANE)
                                     .varint(lane.id())
                                     .text(lane.group())
-                                    .u8(code(lane.place())),
+                                    .varint(lane.after())
+                                    .varint(lane.seniority()),
                             lane.message());
             case LanesWanted wanted ->
                     out.begin(FrameType.LANES_WANTED).text(wanted.group()).varint(wanted.round());
             case LanesHeld held -> {
-                out.begin(FrameType.LANES_HELD).text(held.group()).varint(held.round());
+                out.begin(FrameType.LANES_HELD)
+                        .text(held.group())
+                        .varint(held.round())
+                        .varint(held.adopted());
                 messages(out, held.held());
                 out.flag(held.last());
             }
@@ -66,14 +71,18 @@ final class FrameEncoder {
                             .varint(take.id())
                             .text(take.clientId())
                             .varint(take.epoch())
-                            .flag(take.discard());
+                            .flag(take.discard())
+                            .u64(take.will());
             case Session session -> session(out.begin(FrameType.SESSION), session);
             case Handover handover -> handover(out.begin(FrameType.HANDOVER), handover);
             case Moved moved ->
                     out.begin(FrameType.MOVED)
                             .varint(moved.id())
-                            .text(moved.clientId())
-                            .u8(code(moved.verdict()));
+                            .u8(code(moved.verdict()))
+                            .varint(moved.revision());
+            case Flush flush ->
+                    out.begin(FrameType.FLUSH).varint(flush.id()).varint(flush.revision());
+            case Flushed flushed -> out.begin(FrameType.FLUSHED).varint(flushed.id());
             case Retained retained -> {
                 message(out.begin(FrameType.RETAINED).varint(retained.id()), retained.message());
                 version(out, retained.version());
@@ -107,7 +116,7 @@ final class FrameEncoder {
     }
 
     private static void session(WireWriter out, Session session) {
-        out.varint(session.id()).text(session.clientId()).flag(session.present());
+        out.varint(session.id()).flag(session.willDue());
         items(out, session.items());
         out.flag(session.last());
     }
@@ -173,14 +182,6 @@ final class FrameEncoder {
             out.blob(publish.properties());
         }
         out.blob(publish.payload());
-    }
-
-    private static int code(Place place) {
-        return switch (place) {
-            case LAST -> 0;
-            case BEFORE_NEW -> 1;
-            case FIRST -> 2;
-        };
     }
 
     private static int code(Verdict verdict) {

@@ -23,6 +23,8 @@ final class FrameType {
     static final int RETAINED_DIGEST = 29;
     static final int RETAINED_WANTED = 30;
     static final int MOVED = 31;
+    static final int FLUSH = 32;
+    static final int FLUSHED = 33;
 
     private FrameType() {}
 }

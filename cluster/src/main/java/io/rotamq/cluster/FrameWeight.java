@@ -34,7 +34,7 @@ final class FrameWeight {
                     case Frame.Take take -> take.clientId().length();
                     case Frame.Session session -> ofItems(session.items());
                     case Frame.Handover handover -> ofItems(handover.items());
-                    case Frame.Moved moved -> moved.clientId().length();
+                    case Frame.Moved _, Frame.Flush _, Frame.Flushed _ -> 0;
                     case Frame.Retained retained -> ELEMENT + of(retained.message());
                     case Frame.RetainedDigest digest -> ofDigest(digest);
                     case Frame.RetainedWanted wanted -> ofTexts(wanted.topics());

@@ -23,7 +23,7 @@ record Hello(
         String to,
         long toIncarnation) {
     /** Of the frames that this code writes. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     /** Longer ones are nobody's. */
     static final int LIMIT = 8192;

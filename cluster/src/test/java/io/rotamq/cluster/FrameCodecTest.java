@@ -71,12 +71,12 @@ class FrameCodecTest {
     }
 
     /**
-     * The bytes of version 1. A line that differs means that nodes of two releases do not
+     * The bytes of version 2. A line that differs means that nodes of two releases do not
      * understand each other: then the version of the link has to rise, and the old form stays
      * readable.
      */
     @Test
-    void writesTheBytesOfVersionOne() throws Exception {
+    void writesTheBytesOfVersionTwo() throws Exception {
         List<String> golden = golden();
         Set<String> kinds =
                 golden.stream().map(l -> l.split(" ", 3)[0]).collect(Collectors.toSet());
@@ -89,11 +89,11 @@ class FrameCodecTest {
             assertThat(Frames.describe(frame)).isEqualTo(parts[2]);
             assertThat(HexFormat.of().formatHex(encode(frame))).isEqualTo(parts[1]);
         }
-        assertThat(Hello.VERSION).isEqualTo(1);
+        assertThat(Hello.VERSION).isEqualTo(2);
     }
 
     private static List<String> golden() throws IOException {
-        try (InputStream in = FrameCodecTest.class.getResourceAsStream("/frames-v1.txt")) {
+        try (InputStream in = FrameCodecTest.class.getResourceAsStream("/frames-v2.txt")) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return text.lines().filter(line -> !line.startsWith("#")).toList();
         }

@@ -68,9 +68,9 @@ class StrangerTest {
         }
 
         RawStream greet() throws Exception {
-            send(new Hello(1, 1, "test", "a", 1, "b", 7).encode());
+            send(new Hello(2, 2, "test", "a", 1, "b", 7).encode());
             Hello hello = Hello.decode(answer());
-            assertThat(hello).isEqualTo(new Hello(1, 1, "test", "b", 7, "a", 1));
+            assertThat(hello).isEqualTo(new Hello(2, 2, "test", "b", 7, "a", 1));
             return this;
         }
 
@@ -139,15 +139,15 @@ class StrangerTest {
 
     @Test
     void sendsAwayWhoSpeaksNoCommonVersion() {
-        byte[] hello = new Hello(2, 4, "test", "a", 1, "b", 7).encode();
-        assertThat(new RawStream().send(hello).end().getDescription()).contains("versions 2 to 4");
+        byte[] hello = new Hello(3, 4, "test", "a", 1, "b", 7).encode();
+        assertThat(new RawStream().send(hello).end().getDescription()).contains("versions 3 to 4");
     }
 
     @Test
     void sendsAwayWhoIsOfAnotherClusterOrLooksForAnotherNode() {
-        byte[] foreign = new Hello(1, 1, "other", "a", 1, "b", 7).encode();
+        byte[] foreign = new Hello(2, 2, "other", "a", 1, "b", 7).encode();
         assertThat(new RawStream().send(foreign).end().getDescription()).contains("cluster other");
-        byte[] lost = new Hello(1, 1, "test", "a", 1, "c", 7).encode();
+        byte[] lost = new Hello(2, 2, "test", "a", 1, "c", 7).encode();
         assertThat(new RawStream().send(lost).end().getDescription()).contains("node c");
     }
 

@@ -51,6 +51,8 @@ public final class TcpRelay implements AutoCloseable {
                     client.close();
                 } else {
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
+                    client.setTcpNoDelay(true);
+                    server.setTcpNoDelay(true);
                     open.add(client);
                     open.add(server);
                     Thread.ofVirtual().start(() -> pump(client, server));

@@ -236,7 +236,8 @@ public final class Client implements AckGate.Waiting {
     void publishWillAtShutdown() {
         Connected peer = connected;
         Will will = peer == null ? null : peer.will;
-        if (peer == null || will == null) {
+        if (peer == null || will == null || shard.relocations() != null) {
+            // In a cluster it is claimed in the registry when the connection ends, like any other.
             return;
         }
         if (will.delay() == 0 || peer.session().expiryInterval() == 0) {

@@ -1,384 +1,377 @@
 package io.rotamq.core;
 
+import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Meeting;
+import io.rotamq.core.owner.Courier;
+import io.rotamq.core.owner.Loop;
 import io.rotamq.core.owner.Owners;
+import io.rotamq.core.owner.Request;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.session.Timers.Timer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import io.rotamq.core.registry.Responsible;
+import io.rotamq.mqtt.Will;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of one shard that go to other nodes: what was sent stays here until the other node
- * says that it has it. Owned by the shard.
+ * The sessions of one shard that go to other nodes. Owned by the shard.
+ *
+ * <p>That a session is sent is written down first, and it is kept until the other node says what
+ * became of it. Taken: it stays subscribed and sends on what comes, until all nodes know where it
+ * is. Not taken: it ends here. Never told: what it held is in doubt, as a message is that a node
+ * does not answer for.
  */
 final class Departures {
-    /** Bytes of a session that go in one frame. */
-    private static final int PIECE = 256 * 1_024;
-
-    /**
-     * How long a session is kept that nobody says to have, in milliseconds: large ones take their
-     * time.
-     */
-    private static final long PATIENCE = 30_000;
-
-    /** How often something is sent again that is not answered, in milliseconds. */
-    private static final long REPEAT = 1_000;
-
-    /** How long messages are taken for a session that is elsewhere already, in milliseconds. */
-    private static final long LINGER = 500;
-
     /** Tells identifiers of this node's requests from those that it answers. */
     private static final long HANDOVER = 1L << 62;
 
-    /** How long something takes that is under way, in milliseconds. */
+    /** Pause before something is tried again, in milliseconds. */
     private static final long SOON = 100;
 
-    private static final int REPEATS = 30;
+    /** How often a session that has moved sends on what came for it, in milliseconds. */
+    private static final long FORWARD = 100;
+
+    /** Every so many times it says so if nothing came, well within {@link Meeting#MEMORY}. */
+    private static final int HEARTBEAT = 30;
+
+    /**
+     * Offers that may be unanswered, and their bytes: the link is needed for clients that connect
+     * elsewhere just then.
+     */
+    private static final int MOST_OFFERS = 512;
+
+    private static final long MOST_BYTES = 4L << 20;
+
+    /** How long messages go after their session, in milliseconds. */
+    private static final long PATIENCE = 30_000;
 
     private final Shard shard;
     private final RelocationDesk desk;
-    private final Predicate<Luggage> here;
+    private final Loop loop;
+    private final Courier courier;
 
-    /** Sessions that were sent, and are kept until another node has them. */
-    private final Map<String, Departing> departing = new HashMap<>();
+    /** By client: sessions that are handed over, and that no node has said to have. */
+    private final Map<String, Offered> offered = new HashMap<>();
 
-    /** By request: those that came back, and left again, before that node said to have them. */
-    private final Map<Long, Departing> overtaken = new HashMap<>();
+    /** Sessions that other nodes own, and that have not ended here. */
+    private int leaving;
 
-    /** What was sent and is sent again until it is answered. */
-    private final Map<Long, Errand> errands = new HashMap<>();
+    /** Messages that go after their sessions. */
+    private int following;
 
-    /**
-     * @param here takes what came for a client whose session is on this shard again; false if it is
-     *     not
-     */
-    Departures(Shard shard, RelocationDesk desk, Predicate<Luggage> here) {
+    Departures(Shard shard, RelocationDesk desk, Courier courier) {
         this.shard = shard;
         this.desk = desk;
-        this.here = here;
+        this.loop = desk.loop(shard);
+        this.courier = courier;
     }
 
     /**
-     * A session that leaves.
-     *
-     * @param request of the node that asked for it; 0 if it is handed over
-     * @param taken whether the other node has it
+     * @param bytes that are under way; 0 while it waits for an heir
+     * @param refusals so far: each time the next heir is asked
      */
-    private record Departing(
-            Residence residence, String to, long request, boolean taken, Timer timer) {}
+    private record Offered(Residence residence, Request request, long bytes, int refusals) {}
 
-    private static final class Errand {
-        final Luggage luggage;
-        String to;
-        List<Frame> frames = List.of();
-
-        /** Messages among them that are lost if nobody takes them; 0 if they are kept here. */
-        final int messages;
-
-        int repeats;
-
-        /** Whether it is the whole session of that client. */
-        boolean isOf(String clientId) {
-            return messages == 0 && luggage.session().clientId().equals(clientId);
-        }
-
-        Errand(String to, Luggage luggage, int messages) {
-            this.to = to;
-            this.luggage = luggage;
-            this.messages = messages;
-        }
+    /** Whether another session may be handed over now. */
+    boolean hasRoom() {
+        return offered.size() < MOST_OFFERS && offeredBytes() < MOST_BYTES;
     }
 
-    /** Another node owns a session of this shard, and wants it. */
-    void take(String from, Frame.Take take) {
-        Residence residence = shard.residences().find(take.clientId());
-        Departing leaving = departing.get(take.clientId());
-        if (residence == null && leaving != null && !leaving.taken()) {
-            // It was on its way to a node where its client did not go.
-            leaving.timer().cancel();
-            errands.values().removeIf(errand -> errand.isOf(take.clientId()));
-            turn(leaving.residence(), from, take);
-        } else if (residence == null) {
-            desk.send(from, nothing(take));
-        } else if (take.discard() || residence.session.expiryInterval() == 0) {
-            shard.residences().dismiss(residence);
-            desk.send(from, ended(take));
-        } else {
-            give(residence, shard.residences().pack(residence), from, take);
-        }
+    private long offeredBytes() {
+        return offered.values().stream().mapToLong(Offered::bytes).sum();
     }
 
-    private void turn(Residence leaving, String to, Frame.Take take) {
-        if (take.discard()) {
-            shard.residences().publishPendingWill(leaving);
-            strand(leaving);
-            desk.send(to, ended(take));
-        } else {
-            // Its client is back in time.
-            leaving.takePendingWill();
-            give(leaving, shard.residences().packAgain(leaving), to, take);
-        }
+    /** Whether sessions are left that no heir has taken. */
+    boolean hasOffers() {
+        return !offered.isEmpty();
     }
 
-    private void give(Residence residence, Luggage luggage, String from, Frame.Take take) {
-        Deque<Frame> frames = new ArrayDeque<>();
-        for (List<Luggage.Item> piece : pieces(luggage)) {
-            frames.add(new Frame.Session(take.id(), take.clientId(), true, piece, false));
-        }
-        frames.add(new Frame.Session(take.id(), take.clientId(), true, List.of(), true));
-        depart(residence, from, take.id());
-        trickle(from, frames, () -> {});
-    }
-
-    /** There is no such session here. */
-    static Frame nothing(Frame.Take take) {
-        return new Frame.Session(take.id(), take.clientId(), false, List.of(), true);
-    }
-
-    /** It was here and is over: nobody else is to be asked for it. */
-    private static Frame ended(Frame.Take take) {
-        return new Frame.Session(take.id(), take.clientId(), true, List.of(), true);
-    }
-
-    /** Hands a session over to a node whose clients may need it next. */
-    void handOver(Residence residence, String to) {
-        Luggage luggage = shard.residences().packWithWill(residence);
-        depart(residence, to, 0);
-        send(to, luggage, 0);
-    }
-
-    /** Sends frames in order, as fast as the link takes them; if it breaks the rest is in vain. */
-    private void trickle(String to, Deque<Frame> frames, Runnable sent) {
-        while (!frames.isEmpty() && desk.send(to, frames.element())) {
-            frames.remove();
-        }
-        if (frames.isEmpty() || !(desk.isReachable(to) || desk.isExpected(to))) {
-            sent.run();
-        } else {
-            later(() -> trickle(to, frames, sent));
-        }
-    }
-
-    /** Whether its session was sent to a node which has not said yet that it has it. */
-    boolean isLeaving(String clientId) {
-        Departing leaving = departing.get(clientId);
-        return leaving != null && !leaving.taken();
+    boolean isOffered(String clientId) {
+        return offered.containsKey(clientId);
     }
 
     /** Whether nothing is on its way. */
     boolean isAtRest() {
-        return departing.isEmpty() && overtaken.isEmpty() && errands.isEmpty();
+        return offeredBytes() == 0 && leaving == 0 && following == 0;
     }
 
-    private void depart(Residence residence, String to, long request) {
-        Timer timer = shard.timerQueue().schedule(shard.now() + PATIENCE, () -> strand(residence));
-        Departing leaving = new Departing(residence, to, request, false, timer);
-        Departing before = departing.put(residence.session.clientId(), leaving);
-        if (before != null && !before.taken() && before.residence() != residence) {
-            overtaken.put(before.request(), before);
-        }
+    /** Messages for other nodes that are in memory alone. */
+    int following() {
+        return following;
     }
 
-    /** What became of something that was sent, by this shard or another. */
-    void moved(String from, Frame.Moved moved) {
-        boolean taken = moved.verdict() == Frame.Verdict.ACCEPTED;
-        if ((moved.id() & HANDOVER) != 0) {
-            Errand errand = errands.get(moved.id());
-            if (errand == null || !errand.to.equals(from)) {
-                return;
-            }
-            errands.remove(moved.id());
-            if (errand.messages > 0) {
-                if (!taken) {
-                    // The session may have gone on already, perhaps back to here.
-                    later(() -> follow(errand));
-                }
-                return;
-            }
-        }
-        Departing former = overtaken.remove(moved.id());
-        Departing leaving = former == null ? departing.get(moved.clientId()) : former;
-        if (leaving == null || leaving.taken() || !leaving.to().equals(from)) {
+    /** Another node owns a session of this shard, and wants it. */
+    void take(String from, Frame.Take take) {
+        Residence residence = withdraw(take);
+        if (residence == null) {
+            deny(from, take);
             return;
         }
-        if (!taken && (moved.id() & HANDOVER) != 0) {
-            // Its client is connecting somewhere: that node asks for it, or has no use for it. Or
-            // the registry did not answer; as long as nobody else owns it, it goes there.
-            if (!isElsewhere(moved.clientId(), from)) {
-                later(() -> handOverAgain(moved.clientId(), leaving));
+        boolean willDue = desk.owners().bequests().take(take.will());
+        Request request = new Request(from, take.id());
+        Luggage luggage = shard.residences().pack(residence);
+        leaving++;
+        commit(
+                residence,
+                Custody.GIVEN,
+                () ->
+                        courier.ask(
+                                request,
+                                luggage,
+                                (items, last) -> new Frame.Session(take.id(), willDue, items, last),
+                                answer -> given(residence, from, answer)));
+    }
+
+    /** There is no session here for the node that asks. */
+    void deny(String from, Frame.Take take) {
+        boolean willDue = desk.owners().bequests().take(take.will());
+        courier.tell(from, new Frame.Session(take.id(), willDue, List.of(), true));
+    }
+
+    /**
+     * The session that is asked for, its client gone; null if there is none, or it has ended by
+     * that.
+     */
+    private @Nullable Residence withdraw(Frame.Take take) {
+        Residences residences = shard.residences();
+        Offered offer = offered.remove(take.clientId());
+        if (offer != null) {
+            // The registry still named this node, so no heir has it.
+            courier.cancel(offer.request());
+            if (take.discard()) {
+                residences.publishPendingWill(offer.residence());
+                residences.stranded(offer.residence());
+                return null;
             }
+            offer.residence().takePendingWill();
+            return offer.residence();
+        }
+        Residence residence = residences.find(take.clientId());
+        if (residence == null) {
+            return null;
+        }
+        if (take.discard() || residence.session.expiryInterval() == 0) {
+            residences.dismiss(residence);
+            return null;
+        }
+        residences.evict(residence);
+        return residence;
+    }
+
+    /** A store that has failed keeps no session from getting away. */
+    private void commit(Residence residence, Custody custody, Runnable send) {
+        residence.custody(custody);
+        shard.afterCommit(Journal.Action.eitherWay(send));
+    }
+
+    private void given(Residence residence, String to, Frame.Moved answer) {
+        if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+            linger(residence, to, answer.revision());
             return;
         }
-        if (!taken) {
-            strand(leaving.residence());
-            return;
+        leaving--;
+        if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
+            residence.session.relocation().doubt();
         }
-        leaving.timer().cancel();
-        // Other nodes may not know yet where it is now, and send its messages here.
-        Timer timer = shard.timerQueue().schedule(shard.now() + LINGER, () -> leave(leaving));
-        if (former == null) {
-            Departing gone = new Departing(leaving.residence(), from, 0, true, timer);
-            departing.put(moved.clientId(), gone);
-        }
+        strand(residence);
     }
 
-    /** Whether a session is neither here nor at the node that it was sent to. */
-    private boolean isElsewhere(String clientId, String other) {
-        Owners.Known owner = desk.owners().owner(clientId);
-        return owner != null && !owner.node().equals(desk.self()) && !owner.node().equals(other);
+    /**
+     * Hands a session over to a node whose clients may need it next; a will that waits for its
+     * delay goes on waiting there.
+     */
+    void handOver(Residence residence) {
+        Will will = residence.pendingWill;
+        shard.residences().evict(residence);
+        residence.pendingWill = will;
+        offer(residence, 0);
     }
 
-    private void handOverAgain(String clientId, Departing leaving) {
-        Departing now = departing.get(clientId);
-        if (now != null && now.residence() == leaving.residence() && !now.taken()) {
-            send(now.to(), shard.residences().packAgain(now.residence()), 0);
-        }
-    }
-
-    private void leave(Departing leaving) {
-        Residence residence = leaving.residence();
+    /** However many nodes it is offered to, the registry lets one have it. */
+    private void offer(Residence residence, int refusals) {
         String clientId = residence.session.clientId();
-        Departing now = departing.get(clientId);
-        if (now != null && now.residence() == residence) {
-            departing.remove(clientId);
-        }
-        if (residence.session.hasEnded()) {
+        List<String> heirs = desk.cluster().heirs();
+        if (heirs.isEmpty()) {
+            Offered waiting = new Offered(residence, new Request("", loop.request()), 0, refusals);
+            offered.put(clientId, waiting);
+            offerAgain(waiting);
             return;
         }
-        Luggage rest = shard.residences().packRest(leaving.residence());
-        if (rest != null) {
-            follow(new Errand(leaving.to(), rest, rest.deliveries().size()));
+        String heir =
+                heirs.get(
+                        (heirs.indexOf(Responsible.of(clientId, heirs)) + refusals) % heirs.size());
+        Luggage luggage = shard.residences().pack(residence);
+        Offered offer =
+                new Offered(
+                        residence,
+                        new Request(heir, HANDOVER | loop.request()),
+                        luggage.size(),
+                        refusals);
+        offered.put(clientId, offer);
+        commit(
+                residence,
+                Custody.OFFERED,
+                () -> {
+                    if (offer.equals(offered.get(clientId))) {
+                        send(offer.request(), luggage, answer -> handedOver(offer, answer));
+                    }
+                });
+    }
+
+    private void handedOver(Offered offer, Frame.Moved answer) {
+        Residence residence = offer.residence();
+        if (answer.verdict() != Frame.Verdict.ACCEPTED) {
+            offerAgain(offer);
+            return;
         }
-        shard.residences().moved(residence);
+        offered.remove(residence.session.clientId());
+        leaving++;
+        residence.custody(Custody.GIVEN);
+        linger(residence, offer.request().node(), answer.revision());
+    }
+
+    /** Unless its client has connected somewhere, and that node has asked for it meanwhile. */
+    private void offerAgain(Offered offer) {
+        loop.schedule(
+                SOON,
+                () -> {
+                    if (offer.equals(offered.get(offer.residence().session.clientId()))) {
+                        offer(offer.residence(), offer.refusals() + 1);
+                    }
+                });
+    }
+
+    private void linger(Residence residence, String to, long revision) {
+        residence.session.relocation().taken();
+        goOnForwarding(residence, to, 1);
+        depart(residence, to, revision);
+    }
+
+    private void depart(Residence residence, String to, long revision) {
+        if (revision == Frame.Moved.UNANNOUNCED) {
+            // Until the registry is back other nodes know no way to it but this one.
+            loop.schedule(
+                    PATIENCE,
+                    () -> depart(residence, to, desk.cluster().isOutdated() ? revision : 0));
+            return;
+        }
+        Objects.requireNonNull(shard.crossing())
+                .flush(
+                        revision,
+                        () -> {
+                            forward(residence, to, false);
+                            shard.residences().moved(residence);
+                            leaving--;
+                        });
+    }
+
+    private void goOnForwarding(Residence residence, String to, int round) {
+        if (!residence.session.hasEnded()) {
+            forward(residence, to, round % HEARTBEAT == 0);
+            loop.schedule(FORWARD, () -> goOnForwarding(residence, to, round + 1));
+        }
+    }
+
+    private void forward(Residence residence, String to, boolean evenNothing) {
+        Luggage rest = shard.residences().packRest(residence);
+        if (evenNothing || !rest.deliveries().isEmpty()) {
+            new Rest(rest).send(to);
+        }
+    }
+
+    /**
+     * The client's session went on without what is here: groups get back what is theirs, and the
+     * client what waits for it.
+     */
+    void fence(Residence residence) {
+        if (residence.session.expiryInterval() == 0) {
+            shard.residences().dismiss(residence);
+            return;
+        }
+        shard.residences().evict(residence);
+        if (residence.custody == Custody.OFFERED) {
+            residence.session.relocation().doubt();
+        }
+        strand(residence);
     }
 
     private void strand(Residence residence) {
-        String clientId = residence.session.clientId();
-        Departing now = departing.get(clientId);
-        if (now != null && now.residence() == residence) {
-            now.timer().cancel();
-            departing.remove(clientId);
-        }
-        overtaken
-                .values()
-                .removeIf(
-                        former -> {
-                            boolean same = former.residence() == residence;
-                            if (same) {
-                                former.timer().cancel();
-                            }
-                            return same;
-                        });
+        residence.custody = Custody.HERE;
+        Luggage rest = shard.residences().packRest(residence);
         shard.residences().stranded(residence);
-    }
-
-    /** Sends what waits for a client to the node that owns its session now. */
-    void send(String to, Luggage luggage) {
-        send(to, luggage, luggage.deliveries().size());
-    }
-
-    private void send(String to, Luggage luggage, int messages) {
-        send(new Errand(to, luggage, messages));
-    }
-
-    /** Goes after a session that is not where it was. */
-    private void follow(Errand errand) {
-        String clientId = errand.luggage.session().clientId();
-        Owners.Known owner = desk.owners().owner(clientId);
-        if (errand.messages == 0 || here.test(errand.luggage)) {
-            return;
-        }
-        if (owner == null || errand.repeats++ >= REPEATS) {
-            shard.meter().drop(DropReason.SESSION_ENDED, errand.messages);
-        } else if (!owner.node().equals(desk.self())) {
-            errand.to = owner.node();
-            send(errand);
-        } else if (!desk.atHome(clientId, there -> there.takeRest(errand.luggage, again(errand)))) {
-            later(() -> follow(errand));
+        if (!rest.deliveries().isEmpty()) {
+            // Not before its end is safe: after a crash it would send them again.
+            shard.afterCommit(Journal.Action.eitherWay(new Rest(rest)::followSoon));
         }
     }
 
-    private Runnable again(Errand errand) {
-        return () -> shard.execute(() -> later(() -> follow(errand)));
-    }
-
-    private void later(Runnable action) {
-        shard.timerQueue().schedule(shard.now() + SOON, action);
-    }
-
-    private void send(Errand errand) {
-        Luggage luggage = errand.luggage;
-        long id = HANDOVER | desk.request(shard.index());
+    private void send(Request request, Luggage luggage, Consumer<Frame.Moved> answered) {
         String clientId = luggage.session().clientId();
-        List<Frame> frames = new ArrayList<>();
-        for (List<Luggage.Item> piece : pieces(luggage)) {
-            frames.add(new Frame.Handover(id, clientId, piece, false));
-        }
-        frames.add(new Frame.Handover(id, clientId, List.of(), true));
-        errand.frames = frames;
-        errands.put(id, errand);
-        repeat(id);
+        courier.ask(
+                request,
+                luggage,
+                (items, last) -> new Frame.Handover(request.id(), clientId, items, last),
+                answered);
     }
 
-    private void repeat(long id) {
-        Errand errand = errands.get(id);
-        if (errand == null) {
-            return;
-        }
-        if (errand.repeats++ >= REPEATS) {
-            errands.remove(id);
-            shard.meter().drop(DropReason.SESSION_ENDED, errand.messages);
-            return;
-        }
-        Runnable again = () -> shard.timerQueue().schedule(shard.now() + REPEAT, () -> repeat(id));
-        trickle(errand.to, new ArrayDeque<>(errand.frames), again);
-    }
+    /** Plain messages that go after their session, wherever it is by now. */
+    private final class Rest {
+        private final Luggage luggage;
+        private final int messages;
+        private final long deadline = loop.now() + PATIENCE;
 
-    private void giveUp(long id) {
-        Errand errand = errands.remove(id);
-        if (errand != null) {
-            later(() -> follow(errand));
+        Rest(Luggage luggage) {
+            this.luggage = luggage;
+            this.messages = luggage.deliveries().size();
+            following += messages;
         }
-    }
 
-    /** Nobody answers for the node any more. */
-    void dead(String peer) {
-        List<Departing> all = new ArrayList<>(departing.values());
-        all.addAll(overtaken.values());
-        for (Departing leaving : all) {
-            if (leaving.to().equals(peer) && !leaving.taken()) {
-                strand(leaving.residence());
+        void send(String to) {
+            Departures.this.send(
+                    new Request(to, HANDOVER | loop.request()),
+                    luggage,
+                    answer -> answered(answer.verdict()));
+        }
+
+        private void answered(Frame.Verdict verdict) {
+            switch (verdict) {
+                case ACCEPTED -> following -= messages;
+                case NOT_OWNER -> followSoon();
+                default -> drop(DropReason.PEER_LOST);
             }
         }
-        for (Map.Entry<Long, Errand> entry : List.copyOf(errands.entrySet())) {
-            if (entry.getValue().to.equals(peer)) {
-                giveUp(entry.getKey());
-            }
-        }
-    }
 
-    private static List<List<Luggage.Item>> pieces(Luggage luggage) {
-        List<List<Luggage.Item>> pieces = new ArrayList<>();
-        List<Luggage.Item> piece = new ArrayList<>();
-        int size = 0;
-        for (Luggage.Item item : luggage.items()) {
-            piece.add(item);
-            size += item.size();
-            if (size >= PIECE) {
-                pieces.add(piece);
-                piece = new ArrayList<>();
-                size = 0;
+        void followSoon() {
+            loop.schedule(SOON, this::follow);
+        }
+
+        private void follow() {
+            String clientId = luggage.session().clientId();
+            Owners.Known owner = desk.owners().owner(clientId);
+            if (owner == null || loop.now() >= deadline) {
+                drop(DropReason.SESSION_ENDED);
+            } else if (!owner.node().equals(desk.self())) {
+                send(owner.node());
+            } else if (!desk.atHome(
+                    clientId,
+                    there ->
+                            there.handovers()
+                                    .takeRest(
+                                            luggage,
+                                            verdict -> loop.execute(() -> answered(verdict))))) {
+                followSoon();
             }
         }
-        if (!piece.isEmpty()) {
-            pieces.add(piece);
+
+        private void drop(DropReason reason) {
+            following -= messages;
+            shard.meter().drop(reason, messages);
         }
-        return pieces;
     }
 }

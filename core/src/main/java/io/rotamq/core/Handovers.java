@@ -1,24 +1,29 @@
 package io.rotamq.core;
 
+import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.owner.Courier;
 import io.rotamq.core.owner.Entrances;
-import io.rotamq.core.owner.Latest;
-import io.rotamq.core.owner.Owners;
+import io.rotamq.core.owner.Loop;
+import io.rotamq.core.owner.OwnerRecord;
+import io.rotamq.core.owner.Request;
+import io.rotamq.core.session.Timers.Timer;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What other nodes send to a shard unasked: sessions that they hand over, and what came for a
- * client whose session went from there to here. Owned by the shard.
+ * What other nodes send to a shard: sessions, and what came for a client where its session was
+ * before. Owned by the shard.
  */
 final class Handovers {
-    private static final int REMEMBERED = 10_000;
-
     /** How often the registry is asked for a session that is here, and after which pause in ms. */
     private static final int TRIES = 60;
 
@@ -26,175 +31,171 @@ final class Handovers {
 
     private final Shard shard;
     private final RelocationDesk desk;
-    private final Relocations relocations;
+    private final Loop loop;
+    private final Courier courier;
+    private final Entrances entrances;
 
-    /** By sender and request, until all pieces are there. */
-    private final Map<String, List<Luggage.Item>> pieces = new HashMap<>();
+    /** Until all are there. */
+    private final Map<Request, List<Luggage.Item>> pieces = new HashMap<>();
 
-    /** What is seen to and not answered yet: it comes again if that takes long. */
-    private final Set<String> underWay = new HashSet<>();
+    /** Whether this node is being stopped itself. */
+    private boolean closed;
 
-    /** What was said to the latest requests, should they come again. */
-    private final Map<String, Frame.Verdict> answered = new Latest<>(REMEMBERED);
-
-    Handovers(Shard shard, RelocationDesk desk, Relocations relocations) {
+    Handovers(Shard shard, RelocationDesk desk, Courier courier, Entrances entrances) {
         this.shard = shard;
         this.desk = desk;
-        this.relocations = relocations;
+        this.loop = desk.loop(shard);
+        this.courier = courier;
+        this.entrances = entrances;
     }
 
-    void answer(String to, long id, String clientId, Frame.Verdict verdict) {
-        underWay.remove(to + '/' + id);
-        answered.put(to + '/' + id, verdict);
-        desk.send(to, new Frame.Moved(id, clientId, verdict));
+    /** No session is inherited any more. */
+    void close() {
+        closed = true;
     }
 
     /** What a node began to send it does not end. */
     void dead(String peer) {
-        pieces.keySet().removeIf(key -> key.startsWith(peer + '/'));
-        underWay.removeIf(key -> key.startsWith(peer + '/'));
+        pieces.keySet().removeIf(request -> request.node().equals(peer));
     }
 
-    /**
-     * A session that its node hands over, or what came for one there after this node got it: the
-     * latter has no expiry.
-     */
-    void receive(String from, Frame.Handover handover) {
-        String clientId = handover.clientId();
-        String key = from + '/' + handover.id();
-        Frame.Verdict before = answered.get(key);
-        if (before != null) {
-            answer(from, handover.id(), clientId, before);
+    /** A piece of what a node sends unasked; if some were lost, all come again. */
+    void receive(String from, Frame.Handover piece) {
+        Request request = new Request(from, piece.id());
+        if (desk.verdicts().repeat(request, piece.last(), courier)) {
             return;
         }
-        if (underWay.contains(key)) {
-            return;
-        }
-        List<Luggage.Item> items = pieces.computeIfAbsent(key, fresh -> new ArrayList<>());
-        items.addAll(handover.items());
-        if (!handover.last()) {
-            return;
-        }
-        pieces.remove(key);
-        Luggage luggage = Luggage.read(items);
+        pieces.computeIfAbsent(request, _ -> new ArrayList<>()).addAll(piece.items());
+        Luggage luggage =
+                piece.last() ? Luggage.read(Objects.requireNonNull(pieces.remove(request))) : null;
         if (luggage == null) {
-            answer(from, handover.id(), clientId, Frame.Verdict.NOT_OWNER);
-        } else {
-            settle(new Arrived(from, desk.process(from), handover.id(), luggage, TRIES));
+            return;
+        }
+        desk.verdicts().begin(request);
+        if (!luggage.isRest()) {
+            inherit(new Arrived(request, desk.process(from), luggage, TRIES));
+        } else if (!desk.atHome(
+                piece.clientId(), there -> there.handovers().takeRest(request, luggage))) {
+            answer(request, Frame.Verdict.NOT_OWNER);
         }
     }
 
+    private void answer(Request request, Frame.Verdict verdict) {
+        desk.verdicts().give(request.node(), new Frame.Moved(request.id(), verdict, 0), courier);
+    }
+
+    private void takeRest(Request request, Luggage rest) {
+        takeRest(rest, verdict -> answer(request, verdict));
+    }
+
+    /** Gives a session of this shard what came for it elsewhere, and answers when that is safe. */
+    void takeRest(Luggage rest, Consumer<Frame.Verdict> answer) {
+        Residence residence = shard.residences().find(rest.session().clientId());
+        if (residence == null || residence.superseded || residence.ownership == null) {
+            answer.accept(Frame.Verdict.NOT_OWNER);
+            return;
+        }
+        shard.residences().unpackRest(residence, rest);
+        shard.afterCommit(Journal.Action.eitherWay(() -> answer.accept(Frame.Verdict.ACCEPTED)));
+    }
+
     /**
-     * Something that is all here.
+     * Goes on with a session that this node owns, and says so when it is stored and other nodes can
+     * know what it subscribes to.
+     */
+    Residence unpack(Request request, Luggage luggage) {
+        Residence residence = shard.residences().unpack(luggage);
+        List<SubscriptionFilter> filters =
+                luggage.subscriptions().stream().map(SubscriptionRecord::filter).toList();
+        Timer late =
+                loop.schedule(
+                        desk.cluster().settings().agreementWait(),
+                        () -> accept(request, Frame.Moved.UNANNOUNCED));
+        Runnable announced =
+                () -> {
+                    late.cancel();
+                    accept(request, desk.cluster().announced());
+                };
+        if (!desk.cluster()
+                .await(residence.session.clientId(), filters, () -> loop.execute(announced))) {
+            announced.run();
+        }
+        return residence;
+    }
+
+    private void accept(Request request, long revision) {
+        Frame.Moved word = new Frame.Moved(request.id(), Frame.Verdict.ACCEPTED, revision);
+        shard.afterCommit(
+                Journal.Action.eitherWay(
+                        () -> desk.verdicts().give(request.node(), word, courier)));
+    }
+
+    /**
+     * A session that is all here.
      *
      * @param process of the node that sent it
      * @param tries how often the registry may still be asked for it
      */
-    private record Arrived(String from, long process, long id, Luggage luggage, int tries) {
+    private record Arrived(Request request, long process, Luggage luggage, int tries) {
         String clientId() {
             return luggage.session().clientId();
         }
 
-        String key() {
-            return from + '/' + id;
-        }
-
         Arrived again() {
-            return new Arrived(from, process, id, luggage, tries - 1);
-        }
-    }
-
-    private void answer(Arrived arrived, Frame.Verdict verdict) {
-        answer(arrived.from(), arrived.id(), arrived.clientId(), verdict);
-    }
-
-    private void settle(Arrived arrived) {
-        Residence residence = shard.residences().find(arrived.clientId());
-        if (residence != null) {
-            long since = shard.written();
-            underWay.add(arrived.key());
-            shard.residences().unpackRest(residence, arrived.luggage());
-            shard.announced(
-                    since, residence.session, () -> answer(arrived, Frame.Verdict.ACCEPTED));
-        } else if (arrived.luggage().session().expiry() > 0) {
-            inherit(arrived);
-        } else {
-            answer(arrived, Frame.Verdict.NOT_OWNER);
+            return new Arrived(request, process, luggage, tries - 1);
         }
     }
 
     /**
      * A node that is going down hands over a session whose client may come here next. If the
-     * registry does not answer it is asked again, even if that node is gone meanwhile, unless it is
-     * back: all of the session is here.
+     * registry does not answer it is asked again, even if that node is gone meanwhile.
      */
     private void inherit(Arrived arrived) {
         String clientId = arrived.clientId();
-        if (!desk.claim(clientId, shard)) {
-            // Its client connects on another shard.
-            desk.atHome(clientId, there -> there.handovers().settle(arrived));
+        if (closed
+                || !shard.residences().hasRoom()
+                || entrances.has(clientId)
+                || !desk.claim(clientId, shard)) {
+            // If its client is connecting here it is asked for; else it is offered again.
+            answer(arrived.request(), Frame.Verdict.NOT_OWNER);
             return;
         }
-        if (relocations.isAwaited(clientId)) {
-            // Its client is connecting here: then it is asked for.
-            answer(arrived, Frame.Verdict.NOT_OWNER);
-            return;
-        }
-        underWay.add(arrived.key());
-        relocations.inherit(
-                clientId,
-                desk.record(
-                        arrived.luggage().session().expiry(), arrived.luggage().session().will()),
-                arrived.from(),
-                arrived.process(),
-                new Inheritance(arrived));
+        Inheritance inheritance = new Inheritance(arrived);
+        entrances.claim(
+                clientId, arrived.luggage().session().expiry(), inheritance::isFree, inheritance);
     }
 
     private final class Inheritance implements Entrances.Entrance {
         private final Arrived arrived;
+        private boolean free = true;
+        private boolean executed;
 
         Inheritance(Arrived arrived) {
             this.arrived = arrived;
         }
 
+        boolean isFree(@Nullable OwnerRecord present) {
+            free =
+                    present != null
+                            && present.node().equals(arrived.request().node())
+                            && present.incarnation() == arrived.process();
+            executed = present != null && present.isExecuted();
+            return free;
+        }
+
         @Override
         public void open() {
-            Luggage luggage = arrived.luggage();
-            Residence taken =
-                    shard.residences().find(arrived.clientId()) == null
-                            ? relocations.unpack(arrived.from(), arrived.id(), luggage)
-                            : null;
-            if (taken != null) {
-                shard.residences().inherited(taken, luggage.session());
-            } else {
-                // Its client was faster: when it comes again it is known what to do.
-                underWay.remove(arrived.key());
-            }
+            Objects.requireNonNull(shard.relocations())
+                    .unpack(arrived.request(), arrived.luggage(), executed);
         }
 
         @Override
         public void refused(String reason) {
-            unclaimed(arrived.clientId());
-            if (arrived.tries() > 0 && isFree(arrived)) {
-                shard.timerQueue().schedule(shard.now() + PAUSE, () -> settle(arrived.again()));
+            if (free && arrived.tries() > 0) {
+                loop.schedule(PAUSE, () -> inherit(arrived.again()));
             } else {
-                answer(arrived, Frame.Verdict.NOT_OWNER);
+                answer(arrived.request(), Frame.Verdict.NOT_OWNER);
             }
-        }
-    }
-
-    /** Whether nobody is known to have got it. */
-    private boolean isFree(Arrived arrived) {
-        Owners.Known owner = desk.owners().owner(arrived.clientId());
-        return owner != null
-                && (owner.node().equals(desk.self()) || owner.node().equals(arrived.from()))
-                && desk.process(arrived.from()) == arrived.process();
-    }
-
-    /** The name was claimed for a session that does not come to be. */
-    private void unclaimed(String clientId) {
-        if (shard.residences().find(clientId) == null && !relocations.isAwaited(clientId)) {
-            shard.residences().forgo(clientId);
         }
     }
 }

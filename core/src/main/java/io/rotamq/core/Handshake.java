@@ -83,7 +83,8 @@ final class Handshake {
         long expiry = expiry(connect);
         relocations.acquire(
                 unowned.identity().clientId(),
-                relocations.desk().record(expiry, connect.will()),
+                expiry,
+                connect.will(),
                 connect.cleanStart(),
                 entrance);
     }

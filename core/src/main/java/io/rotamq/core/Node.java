@@ -6,8 +6,9 @@ import io.rotamq.core.cluster.Crossing;
 import io.rotamq.core.cluster.LocalNode;
 import io.rotamq.core.cluster.RetainedTopics;
 import io.rotamq.core.durable.Numbers;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.link.Identities;
 import io.rotamq.core.owner.ClientIds;
-import io.rotamq.core.owner.OtherNodes;
 import io.rotamq.core.owner.Owners;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
@@ -28,7 +29,6 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     /** The shards of a route are the bits of a word. */
     public static final int MAXIMUM_SHARDS = 64;
-
-    /** Spreads what tells messages apart. */
-    static final long IDENTITY_MIX = 0x9E37_79B9_7F4A_7C15L;
 
     private final CoreSettings settings;
     private final Ports ports;
@@ -110,9 +107,8 @@ public final class Node {
 
     /** Sessions are owned by one node of the cluster, and move. */
     private Owners owners(Cluster joined, ClusterPorts others) {
-        Owners known = new Owners(others.node(), others.registry());
-        RelocationDesk desk =
-                new RelocationDesk(this, others, known, new Others(joined, others.node()));
+        Owners known = new Owners(others.node(), others.incarnation(), others.registry());
+        RelocationDesk desk = new RelocationDesk(this, joined, known);
         joined.ownerFacts(known);
         joined.sessionFrames(desk);
         known.listen(desk);
@@ -120,37 +116,6 @@ public final class Node {
             shard.joins(desk);
         }
         return known;
-    }
-
-    /** The other nodes as those see them who move sessions. */
-    private record Others(Cluster cluster, String self) implements OtherNodes {
-        @Override
-        public boolean isReachable(String node) {
-            return cluster.isReachable(node);
-        }
-
-        @Override
-        public boolean isExpected(String node) {
-            return cluster.isExpected(node);
-        }
-
-        @Override
-        public long process(String node) {
-            return cluster.process(node);
-        }
-
-        @Override
-        public boolean isLive(String node) {
-            return node.equals(self) || cluster.isLive(node);
-        }
-
-        @Override
-        public List<String> live() {
-            List<String> all = new ArrayList<>(cluster.liveNodes());
-            all.add(self);
-            Collections.sort(all);
-            return all;
-        }
     }
 
     /**
@@ -172,6 +137,11 @@ public final class Node {
         recovery.publishWills();
         for (Residence residence : restored) {
             Shard home = shards[residence.session.shard()];
+            if (residence.custody == Custody.OFFERED) {
+                residence.session.relocation().wasOffered();
+                // It rests until the registry has said whether another node took it.
+                continue;
+            }
             Runnable lost = residence.session.lost();
             home.execute(() -> home.residences().resume(residence, lost));
         }
@@ -188,25 +158,28 @@ public final class Node {
         }
     }
 
-    /** A number of a shard of this process in a cluster; 0 on a node that is alone. */
-    long identities(int shard) {
-        if (cluster == null) {
-            return 0;
+    /** For the messages of a shard; null on a node that is alone. */
+    @Nullable Identities identities(int shard) {
+        return cluster == null
+                ? null
+                : Identities.of(cluster.ports().node(), cluster.ports().incarnation(), shard);
+    }
+
+    /** Of each series of messages, the last that this node has had for its plain subscribers. */
+    List<Long> horizon() {
+        List<Long> latest = new ArrayList<>();
+        for (Shard shard : shards) {
+            shard.publishing().forEachLatest(latest::add);
         }
-        ClusterPorts self = cluster.ports();
-        long hash = 31L * self.node().hashCode() + self.incarnation();
-        return (hash << 6 | shard) * 0xC2B2_AE3D_27D4_EB4FL | 1;
+        if (cluster != null) {
+            cluster.forEachLatest(latest::add);
+        }
+        return latest;
     }
 
     /** Sessions of which it knows on which node they are. */
     public int knownOwners() {
         return owners == null ? 0 : owners.size();
-    }
-
-    /** The identity in a cluster of a message that was found in the store. */
-    long identityOfStored(long number) {
-        long process = identities(MAXIMUM_SHARDS - 1);
-        return process == 0 ? 0 : (number ^ process) * IDENTITY_MIX;
     }
 
     /** The rules of groups that hold in the whole cluster; null for a node that is alone. */

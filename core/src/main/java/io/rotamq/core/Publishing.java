@@ -7,6 +7,7 @@ import io.rotamq.core.cluster.Passage;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Identities;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
@@ -23,6 +24,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +57,8 @@ final class Publishing {
     private @Nullable Passage passage;
     private long lastArrival;
 
-    /** Of this shard of this process, so that no two messages have the same identity; 0: none. */
-    private final long identities;
+    /** Of what is published to this shard; null on a node that is alone. */
+    private final @Nullable Identities identities;
 
     Publishing(Shard shard, Node node, PlainRoutes plain, Dispatcher dispatcher) {
         this.shard = shard;
@@ -307,8 +309,20 @@ final class Publishing {
 
     private Message message(Publish publish, Publisher publisher, long now) {
         long arrival = nextArrival(now);
-        long identity = identities == 0 ? 0 : (arrival ^ identities) * Node.IDENTITY_MIX;
+        long identity = identity(publish.qos());
         return new Message(publish, publisher, arrival, identity, now);
+    }
+
+    /** For a message that comes into the cluster here; 0 on a node that is alone. */
+    long identity(int qos) {
+        return identities == null ? 0 : identities.next(shard.index(), qos);
+    }
+
+    /** Tells the identities of the latest of them; any thread. */
+    void forEachLatest(LongConsumer sink) {
+        if (identities != null) {
+            identities.forEachLatest(sink);
+        }
     }
 
     /** Orders messages by arrival: strictly on this shard, by the millisecond between shards. */

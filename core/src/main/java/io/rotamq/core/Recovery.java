@@ -9,13 +9,16 @@ import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.ReplayRecord;
 import io.rotamq.core.durable.RetainedRecord;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.durable.StartsRecord;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Progress;
@@ -108,6 +111,10 @@ final class Recovery {
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<SessionRecord> wills = new ArrayList<>();
     private final Set<String> clientIds = new HashSet<>();
+
+    /** Sessions that had been sent to their new owners, which may have got them. */
+    private final Set<Long> given = new HashSet<>();
+
     private @Nullable Residence restoring;
     private @Nullable Restoration restoration;
 
@@ -119,7 +126,7 @@ final class Recovery {
         this.store = store;
         this.clock = clock;
         this.progress = progress;
-        this.messages = new StoredMessages(clock, node::identityOfStored);
+        this.messages = new StoredMessages(clock, () -> node.shard(0).publishing().identity(1));
     }
 
     /** Restores everything; returns what each session's shard has to look after first. */
@@ -168,6 +175,11 @@ final class Recovery {
         SessionRecord record = SessionRecord.read(key, value);
         if (record.isWill()) {
             wills.add(record);
+            return;
+        }
+        if (record.custody() == Custody.GIVEN) {
+            given.add(record.id());
+            SessionRecord.delete(mended, record.id(), true);
             return;
         }
         if (!clientIds.add(record.clientId())) {
@@ -242,12 +254,29 @@ final class Recovery {
             return;
         }
         DeliveryRecord.delete(mended, record.session(), record.sequence());
-        if (message != null && isGroups(record, message)) {
+        if (message == null
+                || (given.contains(record.session()) && !mayComeTwice(record, message))) {
+            return;
+        }
+        if (isGroups(record, message)) {
             // It was given to another member, who had not written that down.
             BacklogRecord back = new BacklogRecord(record.group(), record.message(), false);
             back.put(mended);
             backlog(back, message);
         }
+    }
+
+    /** Counts a delivery that another node may have: QoS 1 of a group goes back to it, no other. */
+    private boolean mayComeTwice(DeliveryRecord record, Message message) {
+        boolean may =
+                !record.group().isEmpty() && Math.min(record.terms().qos(), message.qos()) == 1;
+        Meter meter = node.shard(0).meter();
+        if (may) {
+            meter.count(Counter.CLUSTER_UNCERTAIN);
+        } else {
+            meter.drop(DropReason.UNCERTAIN);
+        }
+        return may;
     }
 
     /** The deliveries of a session come one after another. */
@@ -295,7 +324,7 @@ final class Recovery {
             BacklogRecord.delete(mended, record.group(), record.message());
             DropReason reason =
                     record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED;
-            node.shard(0).execute(() -> node.shard(0).meter().drop(reason));
+            node.shard(0).meter().drop(reason);
             return;
         }
         Stored stored = Objects.requireNonNull(message.stored());

@@ -1,15 +1,20 @@
 package io.rotamq.core;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.Cluster.SessionFrames;
-import io.rotamq.core.cluster.ClusterPorts;
-import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
-import io.rotamq.core.owner.Bequests;
+import io.rotamq.core.owner.Loop;
 import io.rotamq.core.owner.OtherNodes;
-import io.rotamq.core.owner.OwnerRecord;
 import io.rotamq.core.owner.Owners;
+import io.rotamq.core.owner.Testaments;
+import io.rotamq.core.owner.Verdicts;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.session.Timers.Timer;
+import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Where sessions that change their node are asked for and handed over: passes what peers and the
  * registry say to the shard that it is about. Called by threads of the link and of the registry.
  */
-final class RelocationDesk implements SessionFrames, Owners.Listener {
+final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener {
     /** Low bits of an identifier: the shard that asked. */
     private static final int SHARD_BITS = 6;
 
@@ -28,70 +33,115 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
     private static final long PROCESSES = 0xFFFF;
 
     private final Node node;
-    private final ClusterPorts ports;
+    private final Cluster cluster;
     private final Owners owners;
-    private final OtherNodes others;
     private final Testaments testaments;
-    private final Bequests bequests = new Bequests();
+    private final Verdicts verdicts = new Verdicts();
     private final AtomicLong requests;
 
-    RelocationDesk(Node node, ClusterPorts ports, Owners owners, OtherNodes others) {
+    RelocationDesk(Node node, Cluster cluster, Owners owners) {
         this.node = node;
-        this.ports = ports;
+        this.cluster = cluster;
         this.owners = owners;
-        this.others = others;
         // What another process of this node asked was answered to that.
-        this.requests = new AtomicLong((ports.incarnation() & PROCESSES) << PROCESS_SHIFT);
+        this.requests =
+                new AtomicLong((cluster.ports().incarnation() & PROCESSES) << PROCESS_SHIFT);
         this.testaments =
-                new Testaments(node.shard(0), owners, others, ports, id -> node.home(id) != null);
+                new Testaments(loop(node.shard(0)), owners, this, id -> node.home(id) != null);
     }
 
-    /** The record of a session of this node. */
-    OwnerRecord record(long expiry, @Nullable Will will) {
-        return new OwnerRecord(ports.node(), ports.incarnation(), expiry, will, null);
+    Loop loop(Shard shard) {
+        return new ShardLoop(shard, requests);
+    }
+
+    private record ShardLoop(Shard shard, AtomicLong requests) implements Loop {
+        @Override
+        public void execute(Runnable action) {
+            shard.execute(action);
+        }
+
+        @Override
+        public Timer schedule(long millis, Runnable action) {
+            return shard.timerQueue().schedule(now() + millis, action);
+        }
+
+        @Override
+        public long now() {
+            return shard.now();
+        }
+
+        @Override
+        public long request() {
+            return requests.incrementAndGet() << SHARD_BITS | shard.index();
+        }
+
+        @Override
+        public void publish(Will will, String clientId) {
+            shard.publishWill(will, new Publisher(clientId));
+        }
+
+        @Override
+        public void doubtWill() {
+            shard.meter().count(Counter.CLUSTER_WILLS_UNCERTAIN);
+        }
     }
 
     String self() {
-        return ports.node();
+        return cluster.ports().node();
     }
 
-    ClusterSettings settings() {
-        return ports.settings();
+    Cluster cluster() {
+        return cluster;
     }
 
     Owners owners() {
         return owners;
     }
 
-    /** Wills that this node is about to publish. */
-    Bequests bequests() {
-        return bequests;
+    Verdicts verdicts() {
+        return verdicts;
     }
 
-    boolean isReachable(String peer) {
-        return others.isReachable(peer);
+    Testaments testaments() {
+        return testaments;
     }
 
-    /** Whether a stream to it is about to open, for one of the two has just begun. */
-    boolean isExpected(String peer) {
-        return others.isExpected(peer);
+    @Override
+    public boolean isReachable(String peer) {
+        return cluster.isReachable(peer);
     }
 
-    long process(String peer) {
-        return others.process(peer);
+    @Override
+    public boolean isExpected(String peer) {
+        return cluster.isExpected(peer);
     }
 
-    List<String> liveNodes() {
-        return others.live();
+    @Override
+    public long process(String peer) {
+        return cluster.process(peer);
     }
 
-    boolean send(String to, Frame frame) {
-        return ports.link().send(to, frame) == Link.Sent.QUEUED;
+    @Override
+    public boolean isLive(String name) {
+        return name.equals(self()) || cluster.isLive(name);
     }
 
-    /** A number for a request of a shard that no other of this node has. */
-    long request(int shard) {
-        return requests.incrementAndGet() << SHARD_BITS | shard;
+    @Override
+    public List<String> live() {
+        List<String> all = new ArrayList<>(cluster.liveNodes());
+        all.add(self());
+        Collections.sort(all);
+        return all;
+    }
+
+    @Override
+    public boolean knows(long revision) {
+        return cluster.knows(revision);
+    }
+
+    @Override
+    public boolean send(String to, Frame frame) {
+        return cluster.ports().link().send(to, frame) == Link.Sent.QUEUED;
     }
 
     /** Whether a client's session is on that shard from now on, if it comes to be. */
@@ -113,7 +163,6 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
     public void received(String from, Frame frame) {
         switch (frame) {
             case Frame.Take take -> {
-                bequests.execute(take.clientId());
                 Shard home = home(take.clientId());
                 if (home == null) {
                     seek(from, take, 0);
@@ -122,15 +171,16 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
                 }
             }
             case Frame.Session session ->
-                    execute(asker(session.id()), there -> there.session(from, session));
+                    execute(asker(session.id()), there -> there.takings().received(from, session));
             case Frame.Handover handover ->
                     execute(
-                            homeOrAny(handover.clientId()),
+                            node.shard(
+                                    Math.floorMod(handover.clientId().hashCode(), node.shards())),
                             there -> there.handovers().receive(from, handover));
             case Frame.Moved moved -> {
-                // Who packed it knows it by its client alone; only one shard does.
+                // The identifier may be the sender's own; only one shard knows it.
                 for (int i = 0; i < node.shards(); i++) {
-                    execute(node.shard(i), there -> there.departures().moved(from, moved));
+                    execute(node.shard(i), there -> there.courier().answered(from, moved));
                 }
             }
             default -> throw new IllegalArgumentException("not about a session: " + frame);
@@ -139,14 +189,12 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
 
     /** Among sessions that leave: no shard answers to their names any more. */
     private void seek(String from, Frame.Take take, int shard) {
-        if (shard == node.shards()) {
-            send(from, Departures.nothing(take));
-            return;
-        }
+
         execute(
                 node.shard(shard),
                 there -> {
-                    if (there.departures().isLeaving(take.clientId())) {
+                    if (shard + 1 == node.shards()
+                            || there.departures().isOffered(take.clientId())) {
                         there.take(from, take);
                     } else {
                         seek(from, take, shard + 1);
@@ -159,23 +207,21 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
         for (int i = 0; i < node.shards(); i++) {
             execute(node.shard(i), there -> there.dead(peer));
         }
-        testaments.dead(peer);
+        testaments.review();
     }
 
     @Override
-    public void owned(String clientId, Owners.Known owner) {
-        Shard home = owner.node().equals(ports.node()) ? null : home(clientId);
-        if (home != null) {
-            execute(home, there -> there.superseded(clientId, owner));
-        }
+    public void changed(String clientId) {
+        atHome(clientId, there -> there.review(clientId));
+        testaments.review(clientId);
     }
 
     @Override
-    public void replaced() {
+    public void replaced(boolean wiped) {
         for (int i = 0; i < node.shards(); i++) {
-            execute(node.shard(i), Relocations::reconcile);
+            execute(node.shard(i), there -> there.reviewAll(wiped));
         }
-        testaments.reconcile();
+        testaments.review();
     }
 
     private @Nullable Shard home(String clientId) {
@@ -183,13 +229,8 @@ final class RelocationDesk implements SessionFrames, Owners.Listener {
         return index == null ? null : node.shard(index);
     }
 
-    private Shard homeOrAny(String clientId) {
-        Shard home = home(clientId);
-        return home == null ? node.shard(Math.floorMod(clientId.hashCode(), node.shards())) : home;
-    }
-
     private Shard asker(long request) {
-        return node.shard((int) (request & (1 << SHARD_BITS) - 1));
+        return node.shard((int) (request & (1 << SHARD_BITS) - 1) % node.shards());
     }
 
     /** Something to do on another shard. */

@@ -1,23 +1,28 @@
 package io.rotamq.core;
 
+import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Meeting;
+import io.rotamq.core.owner.Courier;
 import io.rotamq.core.owner.Entrances;
 import io.rotamq.core.owner.Entrances.Entrance;
 import io.rotamq.core.owner.Entrances.Wish;
+import io.rotamq.core.owner.Loop;
 import io.rotamq.core.owner.OwnerRecord;
 import io.rotamq.core.owner.Owners;
 import io.rotamq.core.owner.Ownership;
-import io.rotamq.core.port.DropReason;
-import io.rotamq.core.registry.Responsible;
-import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Timers.Timer;
-import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.owner.Request;
+import io.rotamq.core.owner.Takings;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,84 +31,74 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A session is owned by the registry's word; the revision of that is its epoch. A CONNECT waits
  * until its node owns the session, and until the node that had it has sent it, if that is to be
- * reached. That one keeps what it sent until it hears that the session goes on.
+ * reached. What is here of a session that another node has owned since never goes on.
  */
-final class Relocations {
-    /** How long messages may come both here and where a session was before, in milliseconds. */
-    private static final long MEETING = 10_000;
-
-    private static final long ASK_AGAIN = 100;
-
-    /** How often it is looked whether a stream has opened. */
-    private static final long SOON = 50;
+final class Relocations implements Entrances.Outcome {
+    /** Pause before the registry is asked again for a session that is here, in milliseconds. */
+    private static final long ASK_AGAIN = 1_000;
 
     private final Shard shard;
     private final RelocationDesk desk;
+    private final Owners owners;
+    private final ClusterSettings settings;
+    private final Loop loop;
+    private final Courier courier;
+    private final Entrances entrances;
+    private final Takings takings;
+    private final Departures departures;
+    private final Handovers handovers;
 
     /** What this node owns by the registry's word. */
     private final Map<String, Ownership> owned = new HashMap<>();
 
-    private final Entrances entrances;
-
-    /** Sessions asked of other nodes, by request. */
-    private final Map<Long, Taking> takings = new HashMap<>();
-
     /** What other nodes want of sessions that are on their way to here. */
-    private final Map<String, List<Wanted>> late = new HashMap<>();
+    private final Map<String, List<Runnable>> late = new HashMap<>();
 
-    private record Wanted(String from, Frame.Take take) {}
-
-    private final Departures departures;
-    private final Handovers handovers;
+    /** Clients whose records the registry has lost: nobody has published their wills. */
+    private final Set<String> wiped = new HashSet<>();
 
     Relocations(Shard shard, RelocationDesk desk) {
         this.shard = shard;
         this.desk = desk;
-        this.departures = new Departures(shard, desk, this::takeRest);
-        this.entrances = new Entrances(shard::execute, desk.owners(), new Outcome());
-        this.handovers = new Handovers(shard, desk, this);
+        this.owners = desk.owners();
+        this.settings = desk.cluster().settings();
+        this.loop = desk.loop(shard);
+        this.courier = new Courier(loop, desk);
+        this.entrances = new Entrances(loop, owners, this);
+        this.takings = new Takings(loop, desk, courier, desk.verdicts(), settings.takeoverWait());
+        this.departures = new Departures(shard, desk, courier);
+        this.handovers = new Handovers(shard, desk, courier, entrances);
     }
 
-    /** What came for a client where its session was before; false if the session is not here. */
-    private boolean takeRest(Luggage luggage) {
-        Residence residence = shard.residences().find(luggage.session().clientId());
-        if (residence == null) {
-            return false;
-        }
-        shard.residences().unpackRest(residence, luggage);
-        return true;
-    }
-
-    /**
-     * The same for another shard, where the session was before; {@code otherwise} if it is gone.
-     */
-    void takeRest(Luggage luggage, Runnable otherwise) {
-        if (!takeRest(luggage)) {
-            otherwise.run();
-        }
-    }
-
-    /** Sessions that other nodes hand over. */
     Handovers handovers() {
         return handovers;
     }
 
-    /** Sessions that leave this node. */
     Departures departures() {
         return departures;
     }
 
-    /** A node that was asked for a session. */
-    private record Taking(Search search, String from, List<Luggage.Item> items, Timer timer) {}
-
-    RelocationDesk desk() {
-        return desk;
+    Takings takings() {
+        return takings;
     }
+
+    Courier courier() {
+        return courier;
+    }
+
+    // ---- sessions that come
 
     /** Whether a CONNECT need not wait. */
     boolean owns(String clientId) {
         Ownership ownership = owned.get(clientId);
-        return ownership != null && !ownership.isLost() && !entrances.has(clientId);
+        return ownership != null
+                && !ownership.isLost()
+                && !entrances.has(clientId)
+                && isSelf(owners.owner(clientId));
+    }
+
+    private boolean isSelf(Owners.@Nullable Known owner) {
+        return owner != null && owner.node().equals(desk.self());
     }
 
     /** Whether a CONNECT waits for the session. */
@@ -116,380 +111,313 @@ final class Relocations {
      *
      * @param clean whether what another node has of it is not wanted
      */
-    void acquire(String clientId, OwnerRecord wanted, boolean clean, Entrance entrance) {
-        entrances.acquire(clientId, wanted, clean ? Wish.CLEAN : Wish.ALL, entrance);
+    void acquire(
+            String clientId, long expiry, @Nullable Will will, boolean clean, Entrance entrance) {
+        entrances.acquire(
+                clientId, owners.record(expiry, will), clean ? Wish.CLEAN : Wish.ALL, entrance);
     }
 
-    /** Gets a session that a node hands over, unless somebody else has got it. */
-    void inherit(
-            String clientId, OwnerRecord wanted, String from, long process, Entrance entrance) {
-        entrances.inherit(clientId, wanted, from, process, entrance);
-    }
-
-    /** What the registry says of attempts to own sessions. */
-    private final class Outcome implements Entrances.Outcome {
-        @Override
-        public void owned(
-                String clientId,
-                OwnerRecord wanted,
-                long epoch,
-                @Nullable OwnerRecord before,
-                Wish wish) {
-            acquired(clientId, wanted, epoch, before, wish);
-        }
-
-        @Override
-        public void refused(String clientId, String reason) {
-            refuse(clientId, reason);
-        }
-    }
-
-    private void acquired(
-            String clientId,
-            OwnerRecord wanted,
-            long epoch,
-            @Nullable OwnerRecord before,
-            Wish wish) {
-        owned.put(
-                clientId,
-                new Ownership(
-                        clientId, wanted, epoch, desk.owners(), shard::execute, this::schedule));
-        if (before == null || before.node().equals(desk.self())) {
-            desk.bequests().execute(clientId);
-        }
+    @Override
+    public void owned(
+            String clientId, Ownership ownership, @Nullable OwnerRecord before, Wish wish) {
+        owned.put(clientId, ownership);
         answerLate(clientId);
-        Residence stored = shard.residences().find(clientId);
-        if (wish == Wish.NOTHING && before != null && stored != null && before.will() == null) {
-            stored.willIsOthers = true;
-        }
-        if (before == null || wish == Wish.NOTHING) {
-            open(clientId, false);
-            return;
-        }
-        long deadline = shard.now() + desk.settings().takeoverWait();
-        Search search =
-                Search.of(
-                        clientId,
-                        before,
-                        wish == Wish.CLEAN,
-                        epoch,
-                        desk.self(),
-                        stored != null,
-                        deadline);
-        if (!seek(search)) {
-            goWithout(search);
-        }
-    }
-
-    private void seekOn(Search search) {
-        if (!seek(search)) {
-            goWithout(search);
-        }
-    }
-
-    /** Asks the next node that may have a session; false if there is none to be reached. */
-    private boolean seek(Search search) {
-        for (String place = search.places().poll(); place != null; place = search.places().poll()) {
-            long id = desk.request(shard.index());
-            Frame.Take take = new Frame.Take(id, search.clientId(), search.epoch(), search.clean());
-            if (desk.isExpected(place) && shard.now() < search.deadline()) {
-                search.places().addFirst(place);
-                schedule(SOON, () -> seekOn(search));
-                return true;
-            }
-            if (desk.isReachable(place) && desk.send(place, take)) {
-                Timer timer = schedule(desk.settings().takeoverWait(), () -> goWithout(id));
-                takings.put(id, new Taking(search, place, new ArrayList<>(), timer));
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The node that had the session does not answer: its client is served all the same. */
-    private void goWithout(long id) {
-        Taking taking = takings.remove(id);
-        if (taking != null) {
-            taking.timer().cancel();
-            goWithout(taking.search());
-        }
-    }
-
-    private void goWithout(Search search) {
-        Will will = search.will(desk.self());
-        if (will != null) {
-            shard.publishWill(will, new Publisher(search.clientId()));
-        }
-        open(search.clientId(), true);
-    }
-
-    /** A piece of a session that was asked for. */
-    void session(String from, Frame.Session piece) {
-        Taking taking = takings.get(piece.id());
-        if (taking == null) {
-            if (piece.last() && piece.present()) {
-                handovers.answer(from, piece.id(), piece.clientId(), Frame.Verdict.NOT_OWNER);
-            }
-            return;
-        }
-        taking.items().addAll(piece.items());
-        taking.timer().cancel();
-        if (!piece.last()) {
-            // As long as it is coming it is waited for.
-            Timer timer = schedule(desk.settings().takeoverWait(), () -> goWithout(piece.id()));
-            takings.put(piece.id(), new Taking(taking.search(), from, taking.items(), timer));
-            return;
-        }
-        takings.remove(piece.id());
-        if (!piece.present() && seek(taking.search())) {
-            return;
-        }
-        if (!taking.items().isEmpty()) {
-            Luggage luggage = Luggage.read(taking.items());
-            if (luggage == null) {
-                handovers.answer(from, piece.id(), piece.clientId(), Frame.Verdict.NOT_OWNER);
-            } else {
-                unpack(from, piece.id(), luggage);
-            }
-        }
-        open(piece.clientId(), true);
-    }
-
-    @Nullable Residence unpack(String from, long id, Luggage luggage) {
-        long since = shard.written();
-        String clientId = luggage.session().clientId();
-        Residence taken = shard.residences().unpack(luggage);
-        if (taken == null) {
-            handovers.answer(from, id, clientId, Frame.Verdict.NOT_OWNER);
+        if (before == null || owners.isOwn(before)) {
+            confirm(clientId, ownership, before, wish);
+            open(clientId);
+        } else if (wish == Wish.NOTHING) {
+            arrive(clientId, () -> {});
         } else {
-            meets(taken.session);
-            shard.announced(
-                    since,
-                    taken.session,
-                    () -> handovers.answer(from, id, clientId, Frame.Verdict.ACCEPTED));
+            takings.take(
+                    clientId,
+                    before,
+                    ownership.epoch(),
+                    wish == Wish.CLEAN,
+                    (request, luggage) ->
+                            arrive(
+                                    clientId,
+                                    () -> {
+                                        if (luggage != null) {
+                                            unpack(request, luggage, false);
+                                        }
+                                    }));
         }
-        return taken;
     }
 
-    /** For a while its messages may come both here and where its client was before. */
-    private void meets(Session session) {
-        session.relocation().meets();
-        schedule(MEETING, () -> session.relocation().settled());
+    /** No other node has the session: what is here of it goes on, unless one had it meanwhile. */
+    private void confirm(
+            String clientId, Ownership ownership, @Nullable OwnerRecord before, Wish wish) {
+        Residence residence = shard.residences().find(clientId);
+        Will recorded = before == null ? null : before.will();
+        boolean unheard = wiped.remove(clientId);
+        if (residence == null) {
+            if (before != null
+                    && recorded != null
+                    && owners.leftWillDue(before, wish != Wish.ALL)) {
+                ownership.claim(before.expiry(), recorded, () -> loop.publish(recorded, clientId));
+            }
+        } else if (before == null && (residence.superseded || residence.custody != Custody.HERE)) {
+            departures.fence(residence);
+        } else {
+            if (recorded == null && !unheard) {
+                forfeitWill(residence);
+            }
+            goOn(residence, ownership);
+        }
     }
 
-    /** A session of this node begins anew. */
-    void follows(Session before, Session session) {
-        if (session.relocation().follows(before)) {
-            schedule(MEETING, () -> session.relocation().settled());
+    private void goOn(Residence residence, Ownership ownership) {
+        residence.ownership = ownership;
+        residence.superseded = false;
+        Runnable claim = residence.unclaimedWill;
+        residence.unclaimedWill = null;
+        if (claim != null) {
+            claim.run();
         }
+        if (residence.custody == Custody.OFFERED) {
+            residence.custody(Custody.HERE);
+            shard.residences().resume(residence, residence.session.lost());
+        }
+    }
+
+    /** The session was another node's until now. */
+    private void arrive(String clientId, Runnable unpack) {
+        Residence stale = shard.residences().find(clientId);
+        if (stale != null) {
+            departures.fence(stale);
+        }
+        unpack.run();
+        entrances.open(clientId);
+        Residence arrived = shard.residences().find(clientId);
+        if (arrived != null) {
+            fade(arrived.session.relocation().meeting());
+            if (arrived.client == null
+                    && arrived.expiryTimer == null
+                    && arrived.willTimer == null) {
+                // Nobody entered it: it goes on like one that was stored.
+                shard.residences().resume(arrived, arrived.session.lost());
+            }
+        }
+        opened(clientId);
     }
 
     /**
-     * @param elsewhere whether the client had a session before, of which messages may come after it
+     * Goes on with a session of another node that this one owns now.
+     *
+     * @param executed whether its will was published on the way
      */
-    private void open(String clientId, boolean elsewhere) {
-        entrances.open(clientId);
-        Residence entered = shard.residences().find(clientId);
-        if (entered != null && elsewhere) {
-            meets(entered.session);
+    void unpack(Request request, Luggage luggage, boolean executed) {
+        Residence residence = handovers.unpack(request, luggage);
+        if (executed) {
+            forfeitWill(residence);
         }
-        if (entered == null) {
-            // Nobody entered: its client is gone again.
-            ended(clientId);
-            shard.residences().forgo(clientId);
-        } else {
-            // The will of a client that is gone before it entered is not to stay in the registry.
-            recorded(entered.session, entered.will());
-        }
-        catchUp(clientId);
+        residence.ownership = owned.get(residence.session.clientId());
     }
 
-    /** What others wanted meanwhile; and somebody may have been faster than this node's answer. */
-    private void catchUp(String clientId) {
-        answerLate(clientId);
-        Owners.Known owner = desk.owners().owner(clientId);
-        if (owner != null && !owner.node().equals(desk.self())) {
-            superseded(clientId, owner);
+    private void fade(Meeting meeting) {
+        if (meeting.fade(loop.now(), settings.peerWait())) {
+            loop.schedule(Meeting.MEMORY, () -> fade(meeting));
         }
+    }
+
+    private void open(String clientId) {
+        entrances.open(clientId);
+        opened(clientId);
+    }
+
+    private void opened(String clientId) {
+        Residence entered = shard.residences().find(clientId);
+        if (entered == null) {
+            shard.residences().ended(clientId);
+        } else {
+            // The will of a client that is gone before it entered is not to stay in the registry.
+            recorded(entered, entered.will());
+        }
+        answerLate(clientId);
+        review(clientId);
+    }
+
+    @Override
+    public void refused(String clientId) {
+        shard.residences().ended(clientId);
+        answerLate(clientId);
+        loop.schedule(ASK_AGAIN, () -> review(clientId));
     }
 
     private void answerLate(String clientId) {
-        List<Wanted> wanted = late.remove(clientId);
+        List<Runnable> wanted = late.remove(clientId);
         if (wanted != null) {
-            wanted.forEach(each -> take(each.from(), each.take()));
+            wanted.forEach(Runnable::run);
         }
     }
 
-    private void refuse(String clientId, String reason) {
-        entrances.refuse(clientId, reason);
-        if (shard.residences().find(clientId) == null) {
-            shard.residences().forgo(clientId);
-        }
-        catchUp(clientId);
-    }
+    // ---- sessions that are here
 
-    /** How a session is that this node owns. */
-    void recorded(Session session, @Nullable Will will) {
-        Ownership ownership = owned.get(session.clientId());
-        if (ownership != null) {
-            ownership.record(desk.record(session.expiryInterval(), will));
+    /** Tells the registry how a session is. */
+    void recorded(Residence residence, @Nullable Will will) {
+        if (residence.ownership == null) {
+            residence.ownership = owned.get(residence.session.clientId());
+        }
+        if (residence.ownership != null) {
+            residence.ownership.record(residence.session.expiryInterval(), will);
         }
     }
 
     /** Publishes a will, unless another node does; {@code publish} runs on this shard. */
-    void claimWill(Residence residence, Runnable publish) {
-        Session session = residence.session;
-        Ownership ownership = owned.get(session.clientId());
-        if (residence.willIsOthers) {
+    void claimWill(Residence residence, Will will, Runnable publish) {
+        if (residence.ownership == null) {
+            residence.unclaimedWill = () -> claimWill(residence, will, publish);
+        } else {
+            residence.ownership.claim(residence.session.expiryInterval(), will, publish);
+        }
+    }
+
+    /**
+     * Others took this node for dead and published the will. A client that is still there has to
+     * connect again: so it can tell that it lives, and has a will once more.
+     */
+    private void forfeitWill(Residence residence) {
+        residence.unclaimedWill = null;
+        Will will = residence.will();
+        Ownership ownership = residence.ownership;
+        if (will == null || (ownership != null && !ownership.hasTold(will))) {
             return;
         }
-        if (ownership != null) {
-            ownership.claim(
-                    desk.record(session.expiryInterval(), null),
-                    desk.bequests().add(session.clientId(), shard::execute, publish));
-        } else if (entrances.has(session.clientId()) || !desk.owners().isTold()) {
-            // A session that was stored: others may have done it while this node was away.
-            schedule(ASK_AGAIN, () -> claimWill(residence, publish));
-        } else {
-            publish.run();
+        if (residence.client != null) {
+            residence.client.shut(
+                    ReasonCode.SERVER_BUSY,
+                    "this node was taken for lost and the will was published: connect again");
+        }
+        if (residence.takePendingWill() != null) {
+            residence.session.footprint().replaceWill(null);
+            residence.session.record(residence.away, null);
+            if (ownership != null) {
+                recorded(residence, null);
+            }
         }
     }
 
     /** A session is over, its will claimed before; or nobody entered it. */
     void ended(String clientId) {
+        wiped.remove(clientId);
         Ownership ownership = owned.remove(clientId);
-        if (ownership != null) {
+        if (ownership == null) {
+            desk.testaments().review(clientId);
+        } else {
             ownership.release();
         }
     }
 
-    /**
-     * Another node owns a session, and wants it. From now on its will is this node's to publish:
-     * the other leaves that to it.
-     */
-    void take(String from, Frame.Take take) {
-        Ownership ownership = owned.get(take.clientId());
-        boolean newer = ownership != null && ownership.epoch() > take.epoch();
-        boolean awaited = entrances.has(take.clientId());
-        if (awaited && !newer) {
-            // It is on its way to here: what becomes of it is known then.
-            late.computeIfAbsent(take.clientId(), id -> new ArrayList<>())
-                    .add(new Wanted(from, take));
+    /** All that is known of owners was replaced: what this node has is compared with it. */
+    void reviewAll(boolean lost) {
+        if (lost) {
+            wiped.addAll(owned.keySet());
+            owned.keySet().removeIf(clientId -> !entrances.has(clientId));
+        }
+        shard.residences().all().forEach(residence -> review(residence.session.clientId()));
+    }
+
+    /** Compares a session that is here with what the registry says of it. */
+    void review(String clientId) {
+        Residence residence = shard.residences().find(clientId);
+        if (residence == null
+                || residence.superseded
+                || entrances.has(clientId)
+                || !owners.isTold()) {
             return;
         }
-        desk.bequests().execute(take.clientId());
-        if (newer && !awaited) {
-            desk.send(from, Departures.nothing(take));
+        Owners.Known owner = owners.owner(clientId);
+        Ownership ownership = owned.get(clientId);
+        if (owner != null && !isSelf(owner)) {
+            residence.superseded = true;
+            shard.residences().displace(residence);
+            // The new owner may still ask for it, if only on a stream that is not there yet.
+            loop.schedule(2 * settings.takeoverWait(), () -> fence(clientId, residence));
+        } else if (owner == null || ownership == null || ownership.isLost()) {
+            entrances.claim(
+                    clientId,
+                    residence.session.expiryInterval(),
+                    present -> present == null || owners.isOwn(present),
+                    null);
+        } else if (owner.executed()) {
+            forfeitWill(residence);
+        }
+    }
+
+    // ---- sessions that go
+
+    /** Its new owner has not asked for it. */
+    private void fence(String clientId, Residence residence) {
+        if (!residence.superseded || shard.residences().find(clientId) != residence) {
+            return;
+        }
+        if (entrances.has(clientId)) {
+            loop.schedule(ASK_AGAIN, () -> fence(clientId, residence));
+            return;
+        }
+        owned.remove(clientId);
+        departures.fence(residence);
+    }
+
+    /** Another node owns a session, and wants it. */
+    void take(String from, Frame.Take take) {
+        String clientId = take.clientId();
+        Ownership ownership = owned.get(clientId);
+        boolean newer = ownership != null && ownership.epoch() > take.epoch();
+        if (entrances.has(clientId) && !newer) {
+            // It is on its way to here: what becomes of it is known then.
+            late.computeIfAbsent(clientId, _ -> new ArrayList<>()).add(() -> take(from, take));
+            return;
+        }
+        Residence residence = shard.residences().find(clientId);
+        if (newer && (residence == null || residence.ownership == ownership)) {
+            departures.deny(from, take);
             return;
         }
         if (!newer) {
-            owned.remove(take.clientId());
+            owned.remove(clientId);
         }
         // If it is newer the other was the owner before: this node asks it in turn, and gets all.
         departures.take(from, take);
     }
 
     /**
-     * The node goes down: sessions that outlive their connections go to the others. Their clients
-     * are gone already.
+     * The node goes down: sessions that outlive their connections go to the others, each when the
+     * registry has its will as it is. Their clients are gone already.
+     *
+     * @return whether all have gone that can
      */
-    void handOver() {
-        List<String> others =
-                desk.liveNodes().stream()
-                        .filter(node -> !node.equals(desk.self()) && desk.isReachable(node))
-                        .toList();
+    boolean handOver() {
+        handovers.close();
+        if (desk.cluster().isLast()) {
+            return isAtRest();
+        }
+        boolean heirs = !desk.cluster().heirs().isEmpty();
         for (Residence residence : shard.residences().all()) {
-            String clientId = residence.session.clientId();
-            boolean stays = residence.client != null || entrances.has(clientId);
-            if (!others.isEmpty() && !stays && residence.session.expiryInterval() > 0) {
-                desk.bequests().execute(clientId);
-                departures.handOver(residence, Responsible.of(clientId, others));
+            if (!heirs || !departures.hasRoom()) {
+                break;
+            }
+            Ownership ownership = residence.ownership;
+            boolean settled =
+                    ownership != null
+                            && ownership.isSettled()
+                            && owns(residence.session.clientId());
+            if (settled && residence.client == null) {
+                departures.handOver(residence);
             }
         }
+        return shard.residences().size() == 0 && !departures.hasOffers() && isAtRest();
     }
 
     /** Whether nothing is on its way from here or to here. */
     boolean isAtRest() {
-        return entrances.isEmpty() && late.isEmpty() && departures.isAtRest();
-    }
-
-    /** Another node owns a session of this shard; it may ask for it at once. */
-    void superseded(String clientId, Owners.Known owner) {
-        Ownership ownership = owned.get(clientId);
-        Residence residence = shard.residences().find(clientId);
-        if (residence == null
-                || entrances.has(clientId)
-                || (ownership != null && ownership.epoch() >= owner.epoch())) {
-            return;
-        }
-        boolean asks = desk.isReachable(owner.node()) || desk.isExpected(owner.node());
-        long wait = asks ? 2 * desk.settings().takeoverWait() : 0;
-        schedule(wait, () -> fence(clientId, residence));
-    }
-
-    /**
-     * The session is another node's, which went on without what is here: its groups get back what
-     * is theirs, and the client what waits for it.
-     */
-    private void fence(String clientId, Residence residence) {
-        Owners.Known now = desk.owners().owner(clientId);
-        boolean still = shard.residences().find(clientId) == residence;
-        if (!still || now == null || now.node().equals(desk.self())) {
-            return;
-        }
-        owned.remove(clientId);
-        desk.bequests().forget(clientId);
-        residence.willIsOthers = true;
-        if (residence.session.expiryInterval() == 0) {
-            shard.residences().dismiss(residence);
-            return;
-        }
-        Luggage plain = shard.residences().surrender(residence);
-        if (plain != null && desk.isReachable(now.node())) {
-            departures.send(now.node(), plain);
-        } else if (plain != null) {
-            shard.meter().drop(DropReason.SESSION_ENDED, plain.deliveries().size());
-        }
-        shard.residences().stranded(residence);
-    }
-
-    /** All that is known of owners was replaced: what this node has is compared with it. */
-    void reconcile() {
-        for (Residence residence : shard.residences().all()) {
-            String clientId = residence.session.clientId();
-            Owners.Known owner = desk.owners().owner(clientId);
-            Ownership ownership = owned.get(clientId);
-            if (entrances.has(clientId)) {
-                continue;
-            }
-            if (owner != null && !owner.node().equals(desk.self())) {
-                superseded(clientId, owner);
-            } else if (ownership == null || owner == null) {
-                claim(residence);
-            }
-        }
-    }
-
-    /** A session that was stored here, or whose record was lost, is this node's still. */
-    private void claim(Residence residence) {
-        Session session = residence.session;
-        OwnerRecord wanted = desk.record(session.expiryInterval(), residence.will());
-        String clientId = session.clientId();
-        entrances.claim(clientId, wanted);
+        return entrances.isEmpty() && departures.isAtRest() && owners.isSettled();
     }
 
     /** What was asked of a node that is gone is never answered. */
     void dead(String peer) {
-        for (Map.Entry<Long, Taking> entry : List.copyOf(takings.entrySet())) {
-            if (entry.getValue().from().equals(peer)) {
-                goWithout(entry.getKey());
-            }
-        }
+        takings.dead(peer);
         handovers.dead(peer);
-        departures.dead(peer);
-    }
-
-    private Timer schedule(long millis, Runnable action) {
-        return shard.timerQueue().schedule(shard.now() + millis, action);
+        courier.dead(peer);
     }
 }

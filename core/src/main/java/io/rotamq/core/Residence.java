@@ -1,6 +1,8 @@
 package io.rotamq.core;
 
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.owner.Ownership;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Timers.Timer;
 import io.rotamq.mqtt.Will;
@@ -23,8 +25,19 @@ final class Residence {
 
     @Nullable Will pendingWill;
 
-    /** Whether another node sees to its will. */
-    boolean willIsOthers;
+    /**
+     * By which this node has it, or had it last; null on a node that is alone, and for a stored
+     * session until the registry has answered.
+     */
+    @Nullable Ownership ownership;
+
+    /** Claims a will that became due before that answer. */
+    @Nullable Runnable unclaimedWill;
+
+    /** Whether another node has come to own the client's session: this one never goes on here. */
+    boolean superseded;
+
+    Custody custody = Custody.HERE;
 
     @Nullable Timer willTimer;
     @Nullable Timer expiryTimer;
@@ -45,6 +58,13 @@ final class Residence {
     /** What is to be published for it when its node is lost; null for nothing. */
     @Nullable Will will() {
         return client == null ? pendingWill : client.will();
+    }
+
+    /** Writes down whether another node may have the session as well. */
+    void custody(Custody now) {
+        custody = now;
+        session.relocation().custody(now);
+        session.record(away, pendingWill);
     }
 
     void cancelExpiry() {

@@ -3,6 +3,7 @@ package io.rotamq.core;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.Footprint;
 import io.rotamq.core.session.PlainRoutes;
@@ -83,12 +84,11 @@ final class Residences {
             }
             return null;
         }
-        Relocations relocations = shard.relocations();
-        if (relocations != null && before != null && !present) {
-            relocations.follows(before.session, entered.session);
+        if (before != null && !present) {
+            entered.session.relocation().follows(before.session);
         }
         entered.client = client;
-        entered.willIsOthers = false;
+
         entered.cancelExpiry();
         entered.takePendingWill();
         if (present) {
@@ -97,7 +97,8 @@ final class Residences {
         return new Entry(entered, present);
     }
 
-    private void displace(Residence residence) {
+    /** Its client, if it is there, is told that it has connected again. */
+    void displace(Residence residence) {
         if (residence.client != null) {
             shard.meter().count(Counter.TAKEOVERS);
             residence.client.displaced();
@@ -106,9 +107,10 @@ final class Residences {
 
     private @Nullable Residence create(String clientId) {
         Footprint footprint = Footprint.of(clientId, node.sessionMemory());
-        if (footprint == null) {
-            return null;
-        }
+        return footprint == null ? null : create(clientId, footprint);
+    }
+
+    private Residence create(String clientId, Footprint footprint) {
         Residence created =
                 new Residence(new Session(clientId, shard.port(), node.routes(), plain, footprint));
         byClientId.put(clientId, created);
@@ -173,6 +175,7 @@ final class Residences {
                 new Residence(new Session(clientId, shard.port(), node.routes(), plain, footprint));
         restored.session.restore(record);
         restored.away = record.away();
+        restored.custody = node.cluster() == null ? Custody.HERE : record.custody();
         byClientId.put(clientId, restored);
         Will will = record.will();
         if (will != null) {
@@ -217,39 +220,23 @@ final class Residences {
     }
 
     /**
-     * The session as another node needs it to go on with it; its client is told that it connected
-     * elsewhere. Until {@link #moved} it stays here, so that what comes for it meanwhile is not
-     * lost.
+     * Takes a session out of those that clients can enter; its client is told that it connected
+     * elsewhere. It stays subscribed, so that what comes for it is not lost.
      */
-    Luggage pack(Residence residence) {
+    void evict(Residence residence) {
         displace(residence);
-        goes(residence);
-        return packAgain(residence);
-    }
-
-    /**
-     * The same for a client that is away: a will that waits for its delay goes on waiting there.
-     */
-    Luggage packWithWill(Residence residence) {
-        Will will = residence.takePendingWill();
-        goes(residence);
-        residence.pendingWill = will;
-        return packAgain(residence);
-    }
-
-    private void goes(Residence residence) {
         residence.cancelExpiry();
         residence.takePendingWill();
         byClientId.remove(residence.session.clientId());
         release(residence.session.clientId());
     }
 
-    /** The same of a session that was packed already, and what came for it since. */
-    Luggage packAgain(Residence residence) {
+    /** An evicted session as another node needs it to go on with it. */
+    Luggage pack(Residence residence) {
         return residence
                 .session
                 .relocation()
-                .pack(node.ports().clock(), residence.away, residence.pendingWill);
+                .pack(node.ports().clock(), residence.away, residence.pendingWill, node.horizon());
     }
 
     /** A session is wanted by another node, which starts anew. */
@@ -258,11 +245,11 @@ final class Residences {
         end(residence);
     }
 
-    /** Plain messages that wait for a session of which another node took hold; null for none. */
-    @Nullable Luggage surrender(Residence residence) {
-        displace(residence);
-        goes(residence);
-        return residence.session.relocation().surrender(node.ports().clock());
+    /** Whether memory and disk have room for the sessions of others. */
+    boolean hasRoom() {
+        return shard.canStore()
+                && !node.sessionMemory().isExhausted()
+                && !node.memory().isExhausted();
     }
 
     /** All sessions of this shard. */
@@ -270,25 +257,9 @@ final class Residences {
         return List.copyOf(byClientId.values());
     }
 
-    /** A name that was claimed for a session which does not come to be. */
-    void forgo(String clientId) {
-        release(clientId);
-    }
-
-    /** A session that its node handed over; its client is away. */
-    void inherited(Residence residence, SessionRecord record) {
-        Will will = record.will();
-        if (will != null) {
-            residence.session.footprint().restore(will);
-            residence.pendingWill = will;
-        }
-        residence.away = record.away();
-        resume(residence, () -> {});
-    }
-
-    /** What came for the session since; null for nothing. */
-    @Nullable Luggage packRest(Residence residence) {
-        return residence.session.relocation().packRest(node.ports().clock());
+    /** The plain messages that wait in an evicted session. */
+    Luggage packRest(Residence residence) {
+        return residence.session.relocation().packRest(node.ports().clock(), residence.custody);
     }
 
     /** The other node has the session. */
@@ -305,19 +276,25 @@ final class Residences {
         session.erase();
     }
 
-    /** Goes on with a session that another node packed; null if there is no memory for it. */
-    @Nullable Residence unpack(Luggage luggage) {
+    /**
+     * Goes on with a session that another node packed, whatever the bounds: there is no other place
+     * for it any more.
+     */
+    Residence unpack(Luggage luggage) {
         SessionRecord record = luggage.session();
-        Residence residence = create(record.clientId());
-        if (residence == null) {
-            return null;
-        }
+        Residence residence =
+                create(
+                        record.clientId(),
+                        Footprint.restored(record.clientId(), node.sessionMemory()));
         Session session = residence.session;
         session.expiryInterval(record.expiry());
         residence.away = record.away();
-        session.record(record.away(), null);
-        session.relocation()
-                .unpack(luggage, Unpacked.messages(luggage, shard, node.ports().clock()));
+        if (record.will() != null) {
+            session.footprint().restore(record.will());
+            residence.pendingWill = record.will();
+        }
+        session.record(record.away(), record.will());
+        session.relocation().unpack(luggage, node.ports().clock(), shard.port()::nextArrival);
         return residence;
     }
 
@@ -326,10 +303,7 @@ final class Residences {
         residence
                 .session
                 .relocation()
-                .unpackRest(
-                        luggage,
-                        Unpacked.messages(luggage, shard, node.ports().clock()),
-                        shard.meter());
+                .unpackRest(luggage, node.ports().clock(), shard.port()::nextArrival);
     }
 
     private void scheduleWill(Residence residence, @Nullable Will will) {
@@ -371,7 +345,8 @@ final class Residences {
         }
     }
 
-    private void ended(String clientId) {
+    /** Gives up the name of a client and its ownership, unless it has a session here. */
+    void ended(String clientId) {
         Relocations relocations = shard.relocations();
         if (release(clientId) && relocations != null) {
             relocations.ended(clientId);
@@ -441,7 +416,7 @@ final class Residences {
         if (relocations == null) {
             publish(will, residence);
         } else {
-            relocations.claimWill(residence, () -> publish(will, residence));
+            relocations.claimWill(residence, will, () -> publish(will, residence));
         }
     }
 
@@ -487,7 +462,7 @@ final class Residences {
     private void tell(Residence residence, @Nullable Will will) {
         Relocations relocations = shard.relocations();
         if (relocations != null) {
-            relocations.recorded(residence.session, will);
+            relocations.recorded(residence, will);
         }
     }
 }

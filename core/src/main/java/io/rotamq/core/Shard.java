@@ -13,7 +13,6 @@ import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.session.PlainRoutes;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Subscription;
 import io.rotamq.core.session.Timers;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Brake;
@@ -24,12 +23,9 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
-import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,8 +195,8 @@ public final class Shard {
     }
 
     /**
-     * Third step, on a node of a cluster: sessions go on at other nodes, members there take what
-     * waits here for their groups, and what was sent is answered.
+     * Third step, on a node of a cluster: sessions and backlogs go on at other nodes, and what was
+     * sent is answered.
      *
      * @return whether all that is to go has gone; to be asked again until then, for more may arrive
      */
@@ -210,9 +206,8 @@ public final class Shard {
         if (moving == null || open == null) {
             return true;
         }
-        open.leave();
-        moving.handOver();
-        return moving.isAtRest() && open.isAtRest() && !groups.owes();
+        boolean sessions = moving.handOver();
+        return open.leave() && sessions;
     }
 
     /** Connections of this shard, those without CONNECT included. */
@@ -262,36 +257,6 @@ public final class Shard {
     /** Before the shard works: the node is one of several. */
     void joins(RelocationDesk desk) {
         relocations = new Relocations(this, desk);
-    }
-
-    /**
-     * Runs an action when all that was written since is safe, and other nodes can know what the
-     * client subscribes to here; for the latter it waits a while at most.
-     */
-    void announced(long since, Session session, Runnable action) {
-        if (written() == since) {
-            announced(session, action);
-        } else {
-            afterCommit(() -> announced(session, action));
-        }
-    }
-
-    private void announced(Session session, Runnable action) {
-        Cluster cluster = node.cluster();
-        AtomicBoolean done = new AtomicBoolean();
-        Runnable once =
-                () -> {
-                    if (done.compareAndSet(false, true)) {
-                        action.run();
-                    }
-                };
-        List<SubscriptionFilter> filters =
-                session.subscriptions().stream().map(Subscription::filter).toList();
-        if (cluster != null && cluster.await(session.clientId(), filters, () -> execute(once))) {
-            timers.schedule(now() + cluster.settings().agreementWait(), once);
-        } else {
-            once.run();
-        }
     }
 
     /** A message of this shard's publishers has become safe: whoever waits for that hears of it. */

@@ -312,7 +312,12 @@ final class ShardPort implements LocalShard, GroupPort {
             return null;
         }
         Hold hold = KeyHolds.of(group, message);
-        shard.send(group.owner(), new Task.Adopt(hold));
+        if (group.owner() == shard.index()) {
+            // What the session gives back does not pass the mailbox either.
+            shard.groupOwner().keyHolds().adopt(hold);
+        } else {
+            shard.send(group.owner(), new Task.Adopt(hold));
+        }
         return hold;
     }
 

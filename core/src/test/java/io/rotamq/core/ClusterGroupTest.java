@@ -166,27 +166,15 @@ class ClusterGroupTest {
         assertThat(a.received).hasSize(240);
     }
 
-    /** Its own clients are gone then; those of other nodes still take what came in at this one. */
     @Test
-    void aNodeThatGoesDownIsDoneWhenMembersElsewhereHaveWhatWaitedThere() {
+    void aNodeThatGoesDownDoesNotWaitForAStuckMemberAndLeavesItsBacklogToAnother() {
         ClusterClient member = member("n2", 1, "m");
         member.stuck();
         publish(publisher("n1"), 300);
         assertThat(member.received).hasSizeLessThan(300);
-        for (int i = 0; i < 2; i++) {
-            world.box("n1").shard(i).handOver();
-        }
-        world.settle();
-        assertThat(isDone("n1")).isFalse();
+        world.stop("n1");
         member.unstuck();
         world.settle();
-        assertThat(isDone("n1")).isTrue();
         assertThat(member.received).hasSize(300).doesNotHaveDuplicates();
-    }
-
-    private boolean isDone(String node) {
-        Shard one = world.box(node).shard(0);
-        Shard other = world.box(node).shard(1);
-        return one.handOver() && other.handOver();
     }
 }

@@ -108,4 +108,23 @@ class ClusterWillTest {
             assertThat(other.news()).as("seed %d", seed).containsExactly("1");
         }
     }
+
+    @Test
+    void aClientWhoseWillWasPublishedWhileItsNodeStoodStillHasToConnectAgain() {
+        ClusterClient witness = witness();
+        ClusterClient a = connect("n1", false, 0);
+        world.settle();
+        world.pause("n1");
+        world.pass(10_000);
+        world.resume("n1");
+        world.pass(10_000);
+        assertThat(a.isClosed()).isTrue();
+        assertThat(witness.news()).containsExactly("gone");
+
+        ClusterClient back = connect("n1", false, 0);
+        world.settle();
+        back.drop();
+        world.settle();
+        assertThat(witness.news()).as("the will of the next connection").containsExactly("gone");
+    }
 }

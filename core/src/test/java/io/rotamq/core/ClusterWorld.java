@@ -80,6 +80,9 @@ final class ClusterWorld {
         /** The rules that its groups obey, the oldest first. */
         List<Rule> rules;
 
+        /** Whether its store commits what it is handed. */
+        boolean storing = true;
+
         private final BitSet awake = new BitSet();
         private boolean paused;
 
@@ -208,6 +211,38 @@ final class ClusterWorld {
         links.kill(name);
     }
 
+    /** The process hands over what it has and ends; its clients are told to go. */
+    void stop(String name) {
+        for (int ticks = 0; !goesOnStopping(name); ticks++) {
+            if (ticks > 100) {
+                throw new AssertionError(name + " does not hand over");
+            }
+            pass(TICK);
+        }
+        settle();
+    }
+
+    /** One look of a process that is being stopped; true if it has ended by that. */
+    boolean goesOnStopping(String name) {
+        Box box = box(name);
+        boolean done = true;
+        for (int i = 0; i < shards; i++) {
+            box.shard(i).disconnectAll();
+            done &= box.shard(i).handOver();
+        }
+        if (done) {
+            for (int i = 0; i < shards; i++) {
+                box.shard(i).flush();
+            }
+            if (box.store != null) {
+                box.store.run();
+            }
+            box.registry.close();
+            kill(name);
+        }
+        return done;
+    }
+
     /** The process stands still. */
     void pause(String name) {
         box(name).paused = true;
@@ -245,7 +280,7 @@ final class ClusterWorld {
         boolean stepped = false;
         for (Box box : new ArrayList<>(boxes.values())) {
             stepped |= box.run();
-            stepped |= box.store != null && box.store.run() > 0;
+            stepped |= box.storing && box.store != null && box.store.run() > 0;
         }
         boolean arrived = links.step();
         boolean agreed = registries.step();

@@ -3,6 +3,9 @@ package io.rotamq.core;
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.cluster.Crossing;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +21,8 @@ public final class NodeInsight {
         for (int i = 0; i < node.shards(); i++) {
             Crossing crossing = node.shard(i).crossing();
             open += crossing == null ? 0 : crossing.open();
+            Relocations moving = node.shard(i).relocations();
+            open += moving == null ? 0 : moving.departures().following();
         }
         return open;
     }
@@ -33,10 +38,11 @@ public final class NodeInsight {
         return there;
     }
 
-    /** Whether a node can reach all others that it knows of, and knows what there is. */
-    public static boolean seesAll(Node node) {
+    /** Whether a node can reach all others of so many, and knows what there is. */
+    public static boolean seesAll(Node node, int nodes) {
         ClusterSnapshot seen = Objects.requireNonNull(node.cluster()).snapshot();
         return seen.outdated() == null
+                && seen.peers().size() == nodes - 1
                 && seen.peers().stream().allMatch(ClusterSnapshot.PeerSnapshot::reachable);
     }
 
@@ -54,5 +60,16 @@ public final class NodeInsight {
             }
         }
         return true;
+    }
+
+    /** To how many other nodes a message goes for plain subscribers. */
+    public static int peers(Node node, String topic) {
+        return Long.bitCount(node.routes().match(TopicName.of(topic)).peers());
+    }
+
+    /** The group as a node knows it; null if it knows no member. */
+    public static @Nullable Group group(Node node, String name) {
+        SubscriptionFilter filter = Objects.requireNonNull(SubscriptionFilter.parse(name));
+        return node.group(Objects.requireNonNull(filter.shareName()), filter.filter());
     }
 }

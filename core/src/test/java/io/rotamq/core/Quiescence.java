@@ -316,7 +316,7 @@ final class Quiescence {
             simulation.check(shard.connections() == 0, "%s connections", shard.connections());
             simulation.check(shard.timers() == 0, "%s timers on %s", shard.timers(), i);
             simulation.check(shard.slowedClients() == 0, "%s slowed", shard.slowedClients());
-            simulation.check(shard.groupOwner().waiting() == 0, "groups wait on %s", i);
+            simulation.check(shard.groupOwner().waiting().isEmpty(), "groups wait on %s", i);
         }
         for (String topic : new String[] {"t/0", "t/1", "t/1/x", "w/x"}) {
             simulation.check(

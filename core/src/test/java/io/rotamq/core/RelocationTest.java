@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.port.Store.Kind;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,8 @@ class RelocationTest {
 
     private Residence pack(String id) {
         Residence leaving = residence(here, id);
+        here.shard(leaving.session.shard()).residences().evict(leaving);
+        leaving.custody(Custody.GIVEN);
         Luggage luggage = here.shard(leaving.session.shard()).residences().pack(leaving);
         Luggage arrived = Luggage.of(luggage.items());
         assertThat(arrived.toString()).isEqualTo(luggage.toString());
@@ -36,11 +39,9 @@ class RelocationTest {
     /** What came meanwhile follows, and nothing stays. */
     private void follow(Residence leaving) {
         Residences from = here.shard(leaving.session.shard()).residences();
-        Luggage rest = from.packRest(leaving);
-        if (rest != null) {
-            String id = leaving.session.clientId();
-            there.shard(1).residences().unpackRest(residence(there, id), Luggage.of(rest.items()));
-        }
+        leaving.session.relocation().taken();
+        Luggage rest = Luggage.of(from.packRest(leaving).items());
+        there.shard(1).residences().unpackRest(residence(there, leaving.session.clientId()), rest);
         from.moved(leaving);
         here.settle();
         there.settle();
@@ -156,6 +157,7 @@ class RelocationTest {
         b.news();
         Residence leaving = residence(here, "a");
         Residences from = here.shard(leaving.session.shard()).residences();
+        from.evict(leaving);
         from.pack(leaving);
         from.stranded(leaving);
         here.settle();

@@ -3,6 +3,7 @@ package io.rotamq.server;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
 import io.rotamq.core.Submissions;
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -28,9 +29,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,7 @@ public final class Broker implements RunningBroker {
     /** How long each step of an orderly stop may take. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
-    private static final Duration HAND_OVER_POLL = Duration.ofMillis(20);
+    private static final Duration POLL = Duration.ofMillis(20);
 
     private final Node node;
     private final EventLoops loops;
@@ -121,6 +123,7 @@ public final class Broker implements RunningBroker {
             broker.settle();
             if (membership != null) {
                 membership.join(node);
+                broker.awaitRoutes();
             }
             broker.listen(configuration, sharing);
         } catch (IOException e) {
@@ -197,24 +200,39 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    /** Sessions and backlogs go to the other nodes of the cluster, if that can be done in time. */
+    /** Sessions and backlogs go to the other nodes of the cluster, for as long as that gets on. */
     private void handOver() {
-        long end = System.nanoTime() + STEP.toNanos();
-        AtomicBoolean left = new AtomicBoolean(true);
-        while (left.get() && System.nanoTime() < end) {
-            left.set(false);
-            onEachShard(
-                    shard -> {
-                        if (!shard.handOver()) {
-                            left.set(true);
-                        }
-                    });
-            if (left.get()) {
-                LockSupport.parkNanos(HAND_OVER_POLL.toNanos());
+        HandOverProgress progress = new HandOverProgress(STEP, System::nanoTime);
+        while (!hasHandedOver()) {
+            if (!progress.goesOn(node.sessions(), node.memoryUsed() + node.sessionMemoryUsed())) {
+                return;
             }
+            LockSupport.parkNanos(POLL.toNanos());
         }
-        if (left.get()) {
-            LOG.warn("not all that waits here went to other nodes within {}", STEP);
+    }
+
+    private boolean hasHandedOver() {
+        AtomicInteger done = new AtomicInteger();
+        onEachShard(
+                shard -> {
+                    if (shard.handOver()) {
+                        done.incrementAndGet();
+                    }
+                });
+        return done.get() == node.shards();
+    }
+
+    /** What is published before the subscriptions of other nodes are known would miss them. */
+    private void awaitRoutes() {
+        Cluster cluster = Objects.requireNonNull(node.cluster());
+        long begun = System.nanoTime();
+        while (!cluster.hasHeard()) {
+            if (System.nanoTime() - begun > STEP.toNanos()) {
+                LOG.warn(
+                        "etcd has not told of the other nodes yet: no client gets in until it has");
+                return;
+            }
+            LockSupport.parkNanos(POLL.toNanos());
         }
     }
 

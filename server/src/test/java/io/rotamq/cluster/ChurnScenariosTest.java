@@ -79,7 +79,7 @@ class ChurnScenariosTest {
         Feed feed = crew.feed(nodes.n1, "p");
         CompletableFuture<Void> publishing =
                 CompletableFuture.runAsync(
-                        () -> feed.publish(RATE, going::get), Thread::startVirtualThread);
+                        () -> feed.publish(RATE, going::get), Thread.ofPlatform().daemon()::start);
         for (int second = 0; second < SECONDS; second++) {
             joiners.put(join(), System.nanoTime());
             unsubscribe(present.remove(random.nextInt(present.size() - 1)));

@@ -60,7 +60,7 @@ final class Feed {
             while (sent.get() < due) {
                 send();
             }
-            acknowledged(client.poll(Duration.ofMillis(1)));
+            acknowledged(client.poll(Duration.ofMillis(2)));
         }
         drain();
     }

@@ -42,7 +42,7 @@ class LossScenariosTest {
             Duration.ofMillis(Integer.getInteger("cluster.reconnect", 10_000));
     private static final Duration DETECTION = Duration.ofSeconds(40);
 
-    private static final Executor ON_ITS_OWN = Thread::startVirtualThread;
+    private static final Executor ON_ITS_OWN = Thread.ofPlatform().daemon()::start;
 
     @TempDir private static Path directory;
     private static ThreeNodes nodes;

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +57,7 @@ class PartitionScenariosTest {
 
     @AfterEach
     void makeWhole() {
-        nodes.heal(nodes.n1);
+        nodes.all().forEach(nodes::heal);
         nodes.awaitWhole();
     }
 
@@ -107,6 +109,57 @@ class PartitionScenariosTest {
                                         .isEmpty());
         assertThat(Stream.of(own, far, farther).mapToLong(each -> of("later", each)).sum())
                 .isEqualTo(30);
+    }
+
+    @Test
+    @Tag("C121")
+    @DisplayName("C10: under load a group loses nothing when one node is cut off, and then all are")
+    void losesNothingOfAGroupUnderLoad() {
+        List<Consumer> members = nodes.all().stream().map(node -> crew.member(node, "g")).toList();
+        nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
+        List<Feed> feeds = nodes.all().stream().map(node -> crew.feed(node, node.name)).toList();
+        long uncertain = uncertain();
+        AtomicBoolean going = new AtomicBoolean(true);
+        List<CompletableFuture<Void>> running =
+                feeds.stream()
+                        .map(
+                                feed ->
+                                        CompletableFuture.runAsync(
+                                                () -> feed.publish(300, going::get),
+                                                Thread.ofPlatform().daemon()::start))
+                        .toList();
+        try {
+            part(List.of(nodes.n1), members);
+            part(nodes.all(), members);
+        } finally {
+            going.set(false);
+        }
+        running.forEach(CompletableFuture::join);
+
+        List<String> sent = feeds.stream().flatMap(feed -> feed.sent().stream()).toList();
+        await().atMost(DETECTION)
+                .untilAsserted(() -> assertThat(Balance.missing(sent, members)).isEmpty());
+        long doubled = members.stream().mapToLong(Consumer::count).sum() - sent.size();
+        assertThat(doubled).isLessThanOrEqualTo(uncertain() - uncertain);
+    }
+
+    /** Every member is served at the end of it, too. */
+    private void part(List<BrokerNode> alone, List<Consumer> members) {
+        alone.forEach(nodes::isolate);
+        Await.elapsed(PARTED);
+        for (Consumer member : members) {
+            int before = member.count();
+            await().until(() -> member.count() > before);
+        }
+        alone.forEach(nodes::heal);
+        nodes.awaitWhole();
+        nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
+    }
+
+    private static long uncertain() {
+        return nodes.all().stream()
+                .mapToLong(node -> (long) node.admin().metric("rotamq_cluster_uncertain_total"))
+                .sum();
     }
 
     private static long of(String publisher, Consumer consumer) {

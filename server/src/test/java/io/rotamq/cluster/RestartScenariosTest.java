@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RestartScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /** At the node that stops; the soak takes more. */
+    private static final int SESSIONS = Integer.getInteger("cluster.sessions", 200);
 
     @TempDir private static Path directory;
     private static ThreeNodes nodes;
@@ -84,7 +88,8 @@ class RestartScenariosTest {
                         .mapToObj(
                                 i ->
                                         CompletableFuture.runAsync(
-                                                () -> publish(i), Thread::startVirtualThread))
+                                                () -> publish(i),
+                                                Thread.ofPlatform().daemon()::start))
                         .toList();
         awaitAcknowledged(50);
         for (BrokerNode node : nodes.all()) {
@@ -103,6 +108,40 @@ class RestartScenariosTest {
         for (BrokerNode node : nodes.all()) {
             assertThat(node.admin().group(share, topic)).contains("least_inflight");
         }
+    }
+
+    @Test
+    @DisplayName("C12: a node that stops leaves neither its backlogs nor its many sessions behind")
+    void handsOverAllThatWaits() {
+        ConnectPacket worker = lasting();
+        leaveSubscribed(nodes.n2, worker, "$share/g/" + topic);
+        List<ConnectPacket> devices =
+                Stream.generate(RestartScenariosTest::lasting).limit(SESSIONS).toList();
+        devices.forEach(device -> leaveSubscribed(nodes.n1, device, topic + "/all"));
+        nodes.n1.awaitSubscriptions(nodes.n2.v5());
+        Feed jobs = new Feed(nodes.n1.v5(), "job", topic, 1);
+        jobs.publish(900);
+        new Feed(nodes.n1.v5(), "news", topic + "/all", 1).publish(1);
+
+        nodes.n1.stop();
+        try (Consumer back = Consumer.of(nodes.n3.client(worker))) {
+            await().atMost(PATIENCE).until(() -> back.count() >= jobs.count());
+            assertThat(back.texts()).containsExactlyInAnyOrderElementsOf(jobs.sent());
+            for (ConnectPacket device : devices) {
+                try (RawClient client = nodes.n2.client(device)) {
+                    assertThat(client.read(PATIENCE).text()).isEqualTo("news:0");
+                }
+            }
+        } finally {
+            nodes.n1.start();
+            nodes.awaitWhole();
+        }
+    }
+
+    private static void leaveSubscribed(BrokerNode node, ConnectPacket connect, String filter) {
+        RawClient client = node.client(connect);
+        client.subscribe(filter, 1);
+        client.leave();
     }
 
     private Wanderer wanderer(int place, String filter) {

@@ -69,7 +69,7 @@ class ReturnScenariosTest {
         CompletableFuture<Void> publishing =
                 CompletableFuture.runAsync(
                         () -> feed.publish(300, () -> feed.count() < 900),
-                        Thread::startVirtualThread);
+                        Thread.ofPlatform().daemon()::start);
         int hops = 0;
         while (!publishing.isDone()) {
             int seen = stays.getLast().count();

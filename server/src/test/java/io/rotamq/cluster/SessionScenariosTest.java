@@ -185,7 +185,7 @@ class SessionScenariosTest {
                                             each ->
                                                     CompletableFuture.runAsync(
                                                             () -> race(each),
-                                                            Thread::startVirtualThread))
+                                                            Thread.ofPlatform().daemon()::start))
                                     .toArray(CompletableFuture<?>[]::new))
                     .join();
             await().atMost(PATIENCE)

@@ -223,11 +223,14 @@ class SpreadScenariosTest {
     private static void publish(List<Feed> feeds, int unit) {
         CompletableFuture.allOf(
                         CompletableFuture.runAsync(
-                                () -> feeds.get(0).publish(10 * unit), Thread::startVirtualThread),
+                                () -> feeds.get(0).publish(10 * unit),
+                                Thread.ofPlatform().daemon()::start),
                         CompletableFuture.runAsync(
-                                () -> feeds.get(1).publish(3 * unit), Thread::startVirtualThread),
+                                () -> feeds.get(1).publish(3 * unit),
+                                Thread.ofPlatform().daemon()::start),
                         CompletableFuture.runAsync(
-                                () -> feeds.get(2).publish(unit), Thread::startVirtualThread))
+                                () -> feeds.get(2).publish(unit),
+                                Thread.ofPlatform().daemon()::start))
                 .join();
     }
 
@@ -317,7 +320,7 @@ class SpreadScenariosTest {
         CompletableFuture<Void> publishing =
                 CompletableFuture.runAsync(
                         () -> feed.publish(500, () -> feed.count() < 1_500),
-                        Thread::startVirtualThread);
+                        Thread.ofPlatform().daemon()::start);
         await().until(() -> leaver.count() > 20);
         String filter = crew.filter("g");
         int atUnsuback =

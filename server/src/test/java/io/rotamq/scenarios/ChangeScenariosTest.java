@@ -257,7 +257,7 @@ class ChangeScenariosTest {
             List<KeyWorker> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 ConnectPacket connect = ConnectPacket.v5(Fresh.id());
-                workers.add(KeyWorker.start(broker, connect, all, ledger, 3));
+                workers.add(KeyWorker.start(broker::client, connect, all, ledger, 3));
             }
             for (int number = 1; number <= 20; number++) {
                 for (String key : keys) {

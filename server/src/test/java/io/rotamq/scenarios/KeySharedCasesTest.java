@@ -95,8 +95,10 @@ class KeySharedCasesTest {
         publish("k7", List.of(KeyLedger.payload("k7", 1)));
         Received held = a.delivery();
         ledger.received("a", held);
-        KeyWorker b = KeyWorker.start(broker, ConnectPacket.v5(Fresh.id()), filter, ledger, 1);
-        KeyWorker c = KeyWorker.start(broker, ConnectPacket.v5(Fresh.id()), filter, ledger, 1);
+        KeyWorker b =
+                KeyWorker.start(broker::client, ConnectPacket.v5(Fresh.id()), filter, ledger, 1);
+        KeyWorker c =
+                KeyWorker.start(broker::client, ConnectPacket.v5(Fresh.id()), filter, ledger, 1);
         // From here on A has no part in what is new.
         a.unsubscribe(filter);
         List<String> keys = keys(100);
@@ -149,7 +151,7 @@ class KeySharedCasesTest {
         publish(keys, 1, 50);
         KeyWorker c2 =
                 KeyWorker.start(
-                        broker,
+                        broker::client,
                         ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, receiveMaximum),
                         filter,
                         ledger,

@@ -47,7 +47,7 @@ class KeySharedScenariosTest {
     }
 
     private KeyWorker worker(TestBroker broker, ConnectPacket connect) {
-        return KeyWorker.start(broker, connect, filter, ledger, 8);
+        return KeyWorker.start(broker::client, connect, filter, ledger, 8);
     }
 
     private KeyWorker worker(TestBroker broker) {

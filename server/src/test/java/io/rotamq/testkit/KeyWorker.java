@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class KeyWorker {
 
     private record Held(Received delivery, long due) {}
 
-    private final TestBroker broker;
+    private final Function<ConnectPacket, RawClient> broker;
     private final ConnectPacket connect;
     private final String filter;
     private final KeyLedger ledger;
@@ -41,7 +42,7 @@ public final class KeyWorker {
     private RawClient client;
 
     private KeyWorker(
-            TestBroker broker,
+            Function<ConnectPacket, RawClient> broker,
             ConnectPacket connect,
             String filter,
             KeyLedger ledger,
@@ -52,14 +53,14 @@ public final class KeyWorker {
         this.ledger = ledger;
         this.slowest = slowest;
         random = new Random(connect.clientId().hashCode());
-        client = broker.client(connect);
+        client = broker.apply(connect);
         client.subscribe(filter, 1);
         thread = Thread.ofVirtual().start(this::work);
     }
 
     /** A member that takes up to so many milliseconds for a message; it is subscribed. */
     public static KeyWorker start(
-            TestBroker broker,
+            Function<ConnectPacket, RawClient> broker,
             ConnectPacket connect,
             String filter,
             KeyLedger ledger,
@@ -108,7 +109,7 @@ public final class KeyWorker {
                     return;
                 } else if (next == Order.BREAK) {
                     breakOff();
-                    client = broker.client(connect);
+                    client = broker.apply(connect);
                 } else if (next == Order.LEAVE) {
                     client.unsubscribe(filter);
                     leaving = true;

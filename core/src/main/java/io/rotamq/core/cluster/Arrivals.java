@@ -207,6 +207,6 @@ final class Arrivals {
             return;
         }
         peer.recognition().answered(id, verdict);
-        link.send(peer.name(), new Frame.Answer(id, verdict, free));
+        peer.answer(link, new Frame.Answer(id, verdict, free));
     }
 }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ public final class Cluster {
     private volatile boolean heard;
 
     private volatile @Nullable String outdated = "nothing was heard yet";
+
+    /** Of the registry, as far as routes and groups obey it. */
+    private volatile long obeyed;
 
     /** Whether the node is being stopped. */
     private volatile boolean leaving;
@@ -146,6 +150,33 @@ public final class Cluster {
         return peers.all().stream().filter(Peer::isLive).map(Peer::name).sorted().toList();
     }
 
+    /** The revision by which the registry has all that this node is known to have announced. */
+    public long announced() {
+        return announcements.revision();
+    }
+
+    /** Whether routes and groups obey that revision of the registry. */
+    public boolean knows(long revision) {
+        return obeyed >= revision;
+    }
+
+    /**
+     * Tells the identity of the latest message for plain subscribers of each series of each peer.
+     */
+    public void forEachLatest(LongConsumer sink) {
+        peers.all().forEach(peer -> peer.arrived.forEachLatest(sink));
+    }
+
+    /** The other nodes that can take over what this one has, by name. */
+    public List<String> heirs() {
+        return lasting().stream().filter(this::isReachable).toList();
+    }
+
+    /** Whether the registry has told of the others yet. */
+    public boolean hasHeard() {
+        return heard;
+    }
+
     /** Whether what is known of the others may be old. */
     public boolean isOutdated() {
         return outdated != null;
@@ -196,10 +227,10 @@ public final class Cluster {
 
     /** The node that is to keep the lanes of a group; null if it is not known yet. */
     @Nullable String keeper(String group) {
-        List<String> candidates = heard ? lasting() : List.of();
         if (!heard) {
             return null;
         }
+        List<String> candidates = lasting();
         return candidates.isEmpty() ? ports.node() : Responsible.of(group, candidates);
     }
 
@@ -216,10 +247,24 @@ public final class Cluster {
     void leave() {
         if (!leaving) {
             leaving = true;
-            Frame word = new Frame.Leaving(ports.incarnation());
-            live().forEach(peer -> ports.link().send(peer.name(), word));
+            tellLeaving();
             onEveryShard(crossing -> crossing.lanes().reconsider(false));
         }
+    }
+
+    /** Whether no other node is there to stay, reachable just now or not. */
+    public boolean isLast() {
+        return peers.all().stream().noneMatch(Peer::isLasting);
+    }
+
+    boolean isLeaving() {
+        return leaving;
+    }
+
+    /** Again and again, for nobody answers it. */
+    private void tellLeaving() {
+        Frame word = new Frame.Leaving(ports.incarnation());
+        live().forEach(peer -> ports.link().send(peer.name(), word));
     }
 
     /** Does something on a shard after all that was under way on any shard when this was called. */
@@ -244,8 +289,12 @@ public final class Cluster {
 
     /** On the first shard, from time to time. */
     void tick(long now) {
+        if (leaving) {
+            tellLeaving();
+        }
         announcements.tick(now);
         ruleFacts.tick(now);
+        peers.all().forEach(peer -> peer.answerOwed(ports.link()));
         peers.all().forEach(neighbours::resume);
         if (now >= nextProbe) {
             nextProbe = now + ports.settings().answerTimeout();
@@ -279,7 +328,8 @@ public final class Cluster {
         public void snapshot(List<Entry> entries, long revision) {
             outdated = null;
             index.snapshot(entries);
-            heard = true;
+            obeyed = revision;
+
             List<Entry> own = new ArrayList<>();
             List<Entry> owners = new ArrayList<>();
             List<Entry> rules = new ArrayList<>();
@@ -298,6 +348,7 @@ public final class Cluster {
                 ownerFacts.snapshot(owners, revision);
             }
             ruleFacts.snapshot(rules, revision);
+            heard = true;
             onEveryShard(crossing -> crossing.lanes().reconsider(false));
         }
 
@@ -308,6 +359,7 @@ public final class Cluster {
         @Override
         public void changed(List<Change> changes, long revision) {
             index.changed(changes);
+            obeyed = revision;
             List<Change> rules = new ArrayList<>(0);
             for (Change change : changes) {
                 Keys key = Keys.parse(change.key());

@@ -20,5 +20,5 @@ public record ClusterPorts(
         Link link,
         ClusterSettings settings) {
     /** Of the frames that this version speaks. */
-    public static final int PROTOCOL = 1;
+    public static final int PROTOCOL = 2;
 }

@@ -28,6 +28,8 @@ public final class Crossing {
     private final Rooms rooms;
     private final Arrivals arrivals;
     private final Lanes lanes;
+    private final Evacuation evacuation;
+    private final Flushes flushes;
     private long nextRefresh;
 
     public Crossing(LocalShard home, Cluster cluster) {
@@ -42,6 +44,8 @@ public final class Crossing {
         this.rooms = new Rooms(home, ports.link());
         this.arrivals = new Arrivals(home, ports.link(), rooms);
         this.lanes = new Lanes(home, cluster, toMembers, arrivals);
+        this.evacuation = new Evacuation(home, cluster, toMembers);
+        this.flushes = new Flushes(home, cluster);
     }
 
     /** A publish of this shard begins; what is sent of it is waited for. */
@@ -96,19 +100,33 @@ public final class Crossing {
         rooms.hasRoom(session);
     }
 
+    /** Runs an action when all has arrived that any node routed before it knew that revision. */
+    public void flush(long revision, Runnable done) {
+        flushes.await(revision, done);
+    }
+
+    void flushed(Peer peer, long id) {
+        flushes.answered(peer, id);
+    }
+
+    /** Whether the stream has taken all that is for the plain subscribers of a peer. */
+    boolean hasSentAll(Peer peer) {
+        return toNodes.hasSentAll(peer);
+    }
+
     /** Where lanes are of groups that this shard owns. */
     public Lanes lanes() {
         return lanes;
     }
 
-    /** The node is being stopped: it keeps no lanes any more. */
-    public void leave() {
+    /**
+     * The node is being stopped: lanes and backlogs go to others.
+     *
+     * @return whether all has gone, and all that was sent is answered
+     */
+    public boolean leave() {
         cluster.leave();
-    }
-
-    /** Whether nothing that was here is on its way to another node. */
-    public boolean isAtRest() {
-        return open() == 0 && lanes.isAtRest();
+        return evacuation.proceed() && open() == 0 && lanes.isAtRest();
     }
 
     /** Messages that were sent to other nodes and are not answered. */
@@ -121,6 +139,7 @@ public final class Crossing {
         toNodes.tick(now);
         passages.tick(now);
         lanes.tick(now);
+        flushes.tick(now);
         if (isFirst()) {
             cluster.retained().tick();
         }
@@ -160,6 +179,7 @@ public final class Crossing {
     }
 
     void up(Peer peer, long incarnation) {
+        peer.answerOwed(cluster.ports().link());
         toMembers.up(peer, incarnation);
         toNodes.up(peer, incarnation);
         rooms.up(peer);

@@ -13,7 +13,7 @@ abstract sealed class Departure {
     final Peer peer;
     final Message message;
 
-    /** The process that it was sent to, if it was. */
+    /** The process that it is meant for. */
     long incarnation;
 
     /** What the publisher's acknowledgement waits for. */
@@ -49,8 +49,8 @@ abstract sealed class Departure {
          */
         final @Nullable Hold hold;
 
-        /** Where it goes in lanes of the peer; null if it is for a member. */
-        final Frame.@Nullable Place place;
+        /** The one before it on the way to lanes, if that was not answered; else 0. */
+        long after;
 
         /** What keeps the message in the store until it is answered; null for nothing. */
         final @Nullable Keep keep;
@@ -75,19 +75,25 @@ abstract sealed class Departure {
             this.view = choice.view();
             this.claimed = choice.claimed();
             this.hold = hold;
-            this.place = choice.place();
+
             this.keep = keep;
             this.sentAt = sentAt;
         }
 
         /** Whether the peer says when the delivery is over. */
         boolean isHeld() {
-            return hold != null && place == null;
+            return hold != null && !session.isLanes();
+        }
+
+        /** Whether it was given out by lanes, or waited in them. */
+        boolean isOfLanes() {
+            return hold != null
+                    || (session.isLanes() && session.seniority(message, null) != Frame.Lane.NEW);
         }
 
         /** Whether it may be sent to the same process again, and to nobody else before. */
         boolean isBound() {
-            return qos == 2 || (qos == 1 && place != null);
+            return qos == 2 || (qos == 1 && session.isLanes());
         }
     }
 
@@ -95,15 +101,8 @@ abstract sealed class Departure {
      * Whom a group chose.
      *
      * @param qos of the delivery
-     * @param place in lanes that the peer keeps; null for a member
      */
-    record Choice(
-            Member member,
-            RemoteSession session,
-            int qos,
-            long view,
-            boolean claimed,
-            Frame.@Nullable Place place) {}
+    record Choice(Member member, RemoteSession session, int qos, long view, boolean claimed) {}
 
     /** To the plain subscribers of a node. */
     static final class ToNode extends Departure {

@@ -59,6 +59,8 @@ final class Hearing implements Link.Listener {
             case Frame.LanesHeld held ->
                     atLanes(peer, held.group(), (lanes, group) -> lanes.held(peer, group, held));
             case Frame.LanesWanted wanted -> wanted(peer, wanted);
+            case Frame.Flush flush -> flush(peer, flush);
+            case Frame.Flushed(long id) -> flushed(peer, id);
             case Frame.Leaving word -> {
                 peer.leaves(word.incarnation());
                 cluster.onEveryShard(crossing -> crossing.lanes().reconsider(false));
@@ -73,6 +75,27 @@ final class Hearing implements Link.Listener {
                     sessionFrames.received(from, frame);
                 }
             }
+        }
+    }
+
+    /** If it is too early the peer asks again. */
+    private void flush(Peer peer, Frame.Flush question) {
+        if (!cluster.knows(question.revision())) {
+            return;
+        }
+        AtomicInteger left = new AtomicInteger(node.shards());
+        cluster.onEveryShard(
+                crossing -> {
+                    if (crossing.hasSentAll(peer) && left.decrementAndGet() == 0) {
+                        cluster.ports().link().send(peer.name(), new Frame.Flushed(question.id()));
+                    }
+                });
+    }
+
+    private void flushed(Peer peer, long id) {
+        int shard = Ids.shard(id);
+        if (shard < node.shards()) {
+            node.execute(shard, () -> node.crossing(shard).flushed(peer, id));
         }
     }
 
@@ -114,7 +137,7 @@ final class Hearing implements Link.Listener {
     }
 
     private void arrives(Peer peer, Frame.Lane frame) {
-        if (!isNew(peer, frame.id(), frame.message())) {
+        if (!isNew(peer, frame.id())) {
             return;
         }
         if (group(peer, frame.group()) == null) {
@@ -145,6 +168,7 @@ final class Hearing implements Link.Listener {
             int shard = shard(frame.message());
             Crossing crossing = node.crossing(shard);
             node.execute(shard, () -> crossing.plain(peer, frame));
+            peer.arrived.note(frame.message().identity());
         }
     }
 
@@ -161,9 +185,10 @@ final class Hearing implements Link.Listener {
 
     /** What was answered before is answered in the same way. */
     private boolean isNew(Peer peer, long id, Carried message) {
-        if (message.publish().qos() == 0) {
-            return true;
-        }
+        return message.publish().qos() == 0 || isNew(peer, id);
+    }
+
+    private boolean isNew(Peer peer, long id) {
         return switch (peer.recognition().arrives(id)) {
             case Recognition.New() -> true;
             case Recognition.UnderWay() -> {
@@ -185,7 +210,7 @@ final class Hearing implements Link.Listener {
     }
 
     private void answer(Peer peer, long id, Verdict verdict) {
-        cluster.ports().link().send(peer.name(), new Frame.Answer(id, verdict, 0));
+        peer.answer(cluster.ports().link(), new Frame.Answer(id, verdict, 0));
     }
 
     private void answered(Peer peer, Frame.Answer answer) {

@@ -12,19 +12,17 @@ import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.KeyHolds;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
 
 /** Messages that other nodes send for lanes which one shard keeps. Owned by the shard. */
 final class LaneArrivals {
-    /** Arrivals of what was given out before: it goes first, whatever else came back. */
-    private static final long EARLIEST = 1L << 20;
 
     private final LocalShard home;
     private final Link link;
     private final Arrivals arrivals;
-    private long earliest = EARLIEST;
 
     LaneArrivals(LocalShard home, Link link, Arrivals arrivals) {
         this.home = home;
@@ -40,18 +38,38 @@ final class LaneArrivals {
         arrivals.answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
     }
 
+    /**
+     * What waited for a group without lanes at a node that stops; it stays there if the backlog
+     * here is full.
+     */
+    void inherit(Peer peer, Group group, Frame.Lane frame) {
+        if (!group.hasRoomFor(message(frame.message()))) {
+            refuse(peer, frame);
+        } else {
+            accept(peer, new Tenure(group), frame);
+        }
+    }
+
     /** This node is responsible from now on, and says so when what has to be stored is safe. */
     void accept(Peer peer, Tenure tenure, Frame.Lane frame) {
         Group group = tenure.group;
-        boolean first = frame.place() == Frame.Place.FIRST;
-        long arrival = first && earliest > 1 ? --earliest : home.nextArrival();
+        boolean fresh = frame.seniority() == Frame.Lane.NEW;
+        // What is new waits where it came in until the lanes are open: they may move on before
+        // that.
+        if ((fresh && tenure.closed)
+                || (frame.after() != 0 && !peer.recognition().isTaken(frame.after()))) {
+            refuse(peer, frame);
+            tenure.full.add(peer);
+            return;
+        }
+        long arrival = fresh ? home.nextArrival() : -frame.seniority();
         Message message = arrivals.message(frame.message(), arrival);
         boolean stores = message.qos() > 0 && group.isDurable();
         if (stores && !home.canStore()) {
             arrivals.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
             return;
         }
-        if (refuses(tenure) || !home.memory().reserve(Pending.cost(message))) {
+        if ((fresh && refuses(tenure)) || !home.memory().reserve(Pending.cost(message))) {
             arrivals.answer(peer, frame.id(), Verdict.BUSY, 0);
             tenure.full.add(peer);
             return;
@@ -61,12 +79,28 @@ final class LaneArrivals {
         long since = home.written();
         Keep keep = archive == null || !stores ? null : archive.backlog(message, group);
         group.rises(message);
-        if (frame.place() == Frame.Place.LAST) {
+        if (fresh) {
             home.groups().enqueue(group, message, keep);
         } else {
-            home.groups().takeBack(group, List.of(new Pending(message, null, null, keep)));
+            takeBack(tenure, new Pending(message, null, null, keep));
         }
         home.afterCommit(since, new Answering(peer, tenure, frame.id()));
+    }
+
+    /** If it was given out, its key is free only when it stands first in its lane again. */
+    private void takeBack(Tenure tenure, Pending pending) {
+        long identity = pending.message().identity();
+        KeyHolds holds = home.groups().keyHolds();
+        boolean held = holds.isHeld(tenure.group, identity);
+        tenure.ends(identity);
+        if (tenure.closed) {
+            // As long as lanes are coming they are waited for.
+            tenure.begun = home.now();
+        }
+        home.groups().takeBack(tenure.group, List.of(pending));
+        if (held) {
+            holds.end(tenure.group, identity);
+        }
     }
 
     private final class Answering implements Journal.Action {
@@ -91,11 +125,9 @@ final class LaneArrivals {
         }
     }
 
-    /** What a former keeper had has to find room: nothing is given out before it is here. */
     private static boolean refuses(Tenure tenure) {
         BacklogLimits limits = tenure.group.settings().backlog();
-        return !tenure.closed
-                && limits.overflow() == Overflow.REJECT_NEW
+        return limits.overflow() == Overflow.REJECT_NEW
                 && tenure.group.pending() >= limits.maximumMessages();
     }
 
@@ -117,7 +149,7 @@ final class LaneArrivals {
     /** Tells those who were told that there is no room when there is. */
     void tellRoom(Tenure tenure) {
         Group group = tenure.group;
-        if (tenure.full.isEmpty() || group.pending() > group.settings().backlog().lowWater()) {
+        if (tenure.full.isEmpty() || isHigh(group)) {
             return;
         }
         Frame.Room room =

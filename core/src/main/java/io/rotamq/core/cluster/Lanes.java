@@ -12,6 +12,7 @@ import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,7 @@ public final class Lanes {
         RemoteSession there = tenure.there;
         if (there != null) {
             there.peer().lanes().remove(tenure.group.toString(), there);
+            toMembers.redirect(tenure.group);
             there.leave();
             tenure.there = null;
         }
@@ -163,10 +165,17 @@ public final class Lanes {
     }
 
     private void ask(Tenure tenure) {
-        tenure.round = ++rounds;
         tenure.begun = home.now();
         tenure.held.clear();
         tenure.ended.clear();
+        tenure.adopted = Map.of();
+        nextRound(tenure);
+    }
+
+    private void nextRound(Tenure tenure) {
+        tenure.round = ++rounds;
+        tenure.adoptedBefore = tenure.adopted;
+        tenure.adopted = new HashMap<>();
         tenure.awaited.clear();
         tenure.awaited.addAll(cluster.live());
         tenure.inQuestion = holds().away(tenure.group);
@@ -191,6 +200,7 @@ public final class Lanes {
         }
         if (frame.last()) {
             tenure.awaited.remove(peer);
+            tenure.adopted.put(peer.name(), frame.adopted());
             settle(tenure);
         }
     }
@@ -199,11 +209,23 @@ public final class Lanes {
         if (tenure.isAsking() || !tenure.keeps) {
             return;
         }
+        if (tenure.closed && !tenure.adopted.equals(tenure.adoptedBefore)) {
+            // A session that moved may have come to one node after its answer and left another
+            // before.
+            nextRound(tenure);
+        } else {
+            conclude(tenure);
+        }
+    }
+
+    private void conclude(Tenure tenure) {
         tenure.held.keySet().removeAll(tenure.ended);
         tenure.held.values().forEach(message -> holds().add(tenure.group, message));
         boolean doubtful = holds().compare(tenure.inQuestion, tenure.held.keySet());
         if (tenure.closed) {
+            doubtful = true;
             open(tenure);
+            arrivals.tellRoom(tenure);
         }
         tenure.held.clear();
         tenure.ended.clear();
@@ -215,9 +237,7 @@ public final class Lanes {
     void over(Group group, long message) {
         Tenure tenure = tenures.get(group);
         if (tenure != null && tenure.keeps) {
-            if (tenure.isAsking()) {
-                tenure.ended.add(message);
-            }
+            tenure.ends(message);
             holds().end(group, message);
         }
     }
@@ -225,7 +245,9 @@ public final class Lanes {
     /** A message for the lanes of a group. */
     void arrives(Peer peer, Group group, Frame.Lane frame) {
         Tenure tenure = tenures.get(group);
-        if (tenure == null || !tenure.keeps) {
+        if (!group.hasLanes() && !peer.isLasting() && !cluster.isLeaving()) {
+            arrivals.inherit(peer, group, frame);
+        } else if (tenure == null || !tenure.keeps) {
             arrivals.refuse(peer, frame);
         } else {
             arrivals.accept(peer, tenure, frame);
@@ -244,7 +266,7 @@ public final class Lanes {
         if (tenure.keeps) {
             tenure.keeps = false;
             tenure.awaited.clear();
-            tenure.keptUntil = home.nextArrival();
+            tenure.keptUntil = tenure.closed ? tenure.keptUntil : home.nextArrival();
         }
         RemoteSession there = RemoteSession.ofLanes(keeper, tenure.group);
         there.keptUntil(tenure.keptUntil);
@@ -260,7 +282,7 @@ public final class Lanes {
         if (tenure == null) {
             link.send(
                     peer.name(),
-                    new Frame.LanesHeld(frame.group(), frame.round(), List.of(), true));
+                    new Frame.LanesHeld(frame.group(), frame.round(), 0, List.of(), true));
             return;
         }
         decide(tenure);
@@ -287,7 +309,7 @@ public final class Lanes {
                         Peer asker = tenure.asker;
                         if (asker != null && isDone(tenure)) {
                             tenure.asker = null;
-                            tenure.keptUntil = Long.MIN_VALUE;
+
                             tell(asker, tenure);
                         }
                     });
@@ -305,13 +327,20 @@ public final class Lanes {
             held.add(Carried.withoutPayload(message, home.now()));
         }
         String group = tenure.group.toString();
+        long adopted = holds().adopted(tenure.group);
         int from = 0;
         for (; held.size() - from > PIECE; from += PIECE) {
             List<Carried> piece = List.copyOf(held.subList(from, from + PIECE));
-            link.send(asker.name(), new Frame.LanesHeld(group, tenure.askersRound, piece, false));
+            if (link.send(
+                            asker.name(),
+                            new Frame.LanesHeld(group, tenure.askersRound, adopted, piece, false))
+                    != Link.Sent.QUEUED) {
+                return; // it asks again
+            }
         }
         List<Carried> rest = List.copyOf(held.subList(from, held.size()));
-        link.send(asker.name(), new Frame.LanesHeld(group, tenure.askersRound, rest, true));
+        link.send(
+                asker.name(), new Frame.LanesHeld(group, tenure.askersRound, adopted, rest, true));
     }
 
     /** A delivery is over that held a key of lanes which another node keeps. */
@@ -336,8 +365,7 @@ public final class Lanes {
 
     /** Whether no lanes of this shard are on their way to another node. */
     boolean isAtRest() {
-        return tenures.values().stream()
-                .allMatch(each -> each.asker == null && each.keptUntil == Long.MIN_VALUE);
+        return tenures.values().stream().allMatch(each -> each.asker == null);
     }
 
     void tick(long now) {
@@ -363,13 +391,20 @@ public final class Lanes {
                 home.meter().count(Counter.CLUSTER_LANES_UNHEARD);
                 tenure.awaited.clear();
                 tenure.inQuestion = List.of();
-                settle(tenure);
+                conclude(tenure);
             } else if (now - tenure.asked >= REPEAT) {
                 repeat(tenure);
             }
         } else if (tenure.keeps) {
             arrivals.tellRoom(tenure);
-            if (now >= tenure.nextQuestion && !holds().away(tenure.group).isEmpty()) {
+            revise(tenure, now);
+        }
+    }
+
+    private void revise(Tenure tenure, long now) {
+        if (now >= tenure.nextQuestion) {
+            tenure.nextQuestion = now + SOON;
+            if (!holds().away(tenure.group).isEmpty()) {
                 ask(tenure);
             }
         }

@@ -1,12 +1,18 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Identities;
+import io.rotamq.core.link.Ids;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Recognition;
 import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +32,17 @@ final class Peer {
     private final Set<RemoteSession> paused = ConcurrentHashMap.newKeySet();
     private final Map<String, RemoteSession> lanes = new ConcurrentHashMap<>();
 
+    /**
+     * Answers that the link did not take: the peer's stream may be there before this node's.
+     * Guarded by this.
+     */
+    private final Deque<Frame.Answer> owed = new ArrayDeque<>(0);
+
     /** Groups that it sends messages for lanes of; the link's thread for it only. */
     final Map<String, Group> groups = new HashMap<>(0);
+
+    /** How far its messages for plain subscribers have arrived. */
+    final Identities arrived = new Identities();
 
     /** Plain filters that are in the routes of this node; the index only. */
     final Set<TopicFilter> routes = new HashSet<>();
@@ -139,6 +154,29 @@ final class Peer {
     void heard() {
         if (late) {
             late = false;
+        }
+    }
+
+    /**
+     * Sends an answer, now or with {@link #answerOwed}: without it the peer doubts, and may double
+     * the message.
+     */
+    void answer(Link link, Frame.Answer answer) {
+        if (link.send(name, answer) != Link.Sent.QUEUED) {
+            owe(answer);
+        }
+    }
+
+    private synchronized void owe(Frame.Answer answer) {
+        if (owed.size() >= Ids.MOST_OPEN) {
+            owed.remove();
+        }
+        owed.add(answer);
+    }
+
+    synchronized void answerOwed(Link link) {
+        while (!owed.isEmpty() && link.send(name, owed.element()) == Link.Sent.QUEUED) {
+            owed.remove();
         }
     }
 

@@ -88,7 +88,7 @@ final class RemoteSession implements Recipient {
     private final Map<Long, Long> fences = new HashMap<>(0);
 
     private @Nullable Member member;
-    private volatile long keptUntil = Long.MIN_VALUE;
+    private volatile long keptUntil;
 
     RemoteSession(Peer peer, String clientId, long joined, MemberRecord record) {
         this.peer = peer;
@@ -113,24 +113,21 @@ final class RemoteSession implements Recipient {
         return clientId.isEmpty();
     }
 
-    /** What arrived by then waited in the lanes while this node kept them. */
+    /** What arrived before that waited in the lanes while this node kept them. */
     void keptUntil(long arrival) {
         keptUntil = arrival;
     }
 
     /**
-     * Where a message goes in the lanes; null if this is a member.
+     * Where a message goes in the lanes.
      *
      * @param hold of the delivery that did not finish, if there was one
      */
-    Frame.@Nullable Place place(Message message, @Nullable Hold hold) {
-        if (!isLanes()) {
-            return null;
-        }
-        if (hold != null) {
-            return Frame.Place.FIRST;
-        }
-        return message.arrival() <= keptUntil ? Frame.Place.BEFORE_NEW : Frame.Place.LAST;
+    long seniority(Message message, @Nullable Hold hold) {
+        return hold != null
+                ? Frame.Lane.RETURNED
+                : Math.clamp(
+                        keptUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
     }
 
     /** Before others see it. */

@@ -43,6 +43,11 @@ final class Tenure {
 
     final Set<Long> ended = new HashSet<>(0);
 
+    /** By node, how many deliveries it had adopted: in this round, and in the one before. */
+    Map<String, Long> adopted = new HashMap<>(0);
+
+    Map<String, Long> adoptedBefore = Map.of();
+
     /** What others are asked about: deliveries of theirs that held keys here at that time. */
     List<Hold> inQuestion = List.of();
 
@@ -57,8 +62,11 @@ final class Tenure {
 
     long askersRound;
 
-    /** What arrived by then has to be with the asker before it gets its answer. */
-    long keptUntil = Long.MIN_VALUE;
+    /**
+     * What arrived before that has been in lanes, and has to be with the asker before it gets its
+     * answer. What came from other keepers has arrivals below zero.
+     */
+    long keptUntil;
 
     /** Whether an answer is being made. */
     boolean answering;
@@ -69,5 +77,12 @@ final class Tenure {
 
     boolean isAsking() {
         return !awaited.isEmpty();
+    }
+
+    /** A delivery is over, though an answer that is under way may still name it. */
+    void ends(long identity) {
+        if (isAsking()) {
+            ended.add(identity);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.rotamq.core.cluster.Departure.Choice;
 import io.rotamq.core.cluster.Departure.ToMember;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.RemoteSession.Effect;
+import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
@@ -18,7 +19,10 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +42,11 @@ final class ToMembers {
     private final Ids ids;
     private final Passages passages;
     private final long patience;
+    private final Convoys convoys;
+
+    /** What has come back, until it is in its backlog. */
+    private final Deque<ToMember> returning = new ArrayDeque<>(0);
+
     private final Map<Peer, Course> courses = new LinkedHashMap<>();
 
     /** What is on its way to one peer. */
@@ -47,12 +56,20 @@ final class ToMembers {
         /** What was not answered in time, or when the stream broke, and is for this peer alone. */
         final Map<Long, ToMember> doubtful = new LinkedHashMap<>();
 
+        /** What waits for a commit before it may go, and what has to stay behind that. */
+        final Deque<ToMember> gated = new ArrayDeque<>(0);
+
         boolean up;
+
+        Stream<ToMember> all() {
+            return Stream.of(gated, recent.values(), doubtful.values()).flatMap(Collection::stream);
+        }
     }
 
     ToMembers(LocalShard home, Link link, Ids ids, Passages passages, ClusterSettings settings) {
         this.home = home;
         this.link = link;
+        this.convoys = new Convoys(home);
         this.ids = ids;
         this.passages = passages;
         this.patience = settings.answerTimeout();
@@ -61,8 +78,13 @@ final class ToMembers {
     /** How many are not answered. */
     int open() {
         return courses.values().stream()
-                .mapToInt(course -> course.recent.size() + course.doubtful.size())
-                .sum();
+                        .mapToInt(
+                                course ->
+                                        course.recent.size()
+                                                + course.doubtful.size()
+                                                + course.gated.size())
+                        .sum()
+                + returning.size();
     }
 
     private Course course(Peer peer) {
@@ -81,42 +103,73 @@ final class ToMembers {
         int qos = grant.qosOf(message);
         boolean claimed = epoch >= 0 && qos > 0;
         long view = epoch >= 0 ? epoch : session.window().epoch();
-        Frame.Place place = session.place(message, hold);
-        Choice choice = new Choice(member, session, qos, view, claimed, place);
-        ToMember departure = new ToMember(ids.next(), choice, message, hold, keep, home.now());
+
+        Archive archive = home.archive();
+        Choice choice = new Choice(member, session, qos, view, claimed);
+        ToMember departure =
+                new ToMember(
+                        ids.next(),
+                        choice,
+                        message,
+                        hold,
+                        archive == null || qos != 2 ? keep : archive.toBacklog(keep),
+                        home.now());
         Course course = course(session.peer());
-        begins(departure);
+        if (session.isLanes()) {
+            departure.after = convoys.joins(member.group(), departure.id);
+        }
+        passages.departs(departure, departure.sentAt);
+        // A publish that is being received is stored behind that note or not at all.
+        boolean waits = begins(departure) && departure.passage == null;
+        if (archive == null || (!waits && course.gated.isEmpty())) {
+            transmit(course, departure);
+            return;
+        }
+        course.gated.add(departure);
+        archive.journal()
+                .afterCommit(
+                        Journal.Action.eitherWay(() -> transmit(course, course.gated.remove())));
+    }
+
+    private void transmit(Course course, ToMember departure) {
+        RemoteSession session = departure.session;
         if (course.up
                 && course.recent.size() < Ids.MOST_OPEN
                 && link.send(session.node(), frame(departure)) == Link.Sent.QUEUED) {
             home.meter().count(Counter.CLUSTER_DIRECTED);
             departure.incarnation = session.peer().incarnation();
             course.recent.put(departure.id, departure);
-            passages.departs(departure, departure.sentAt);
         } else {
-            session.pause(view);
+            session.pause(departure.view);
             goesBack(departure);
         }
     }
 
     /**
-     * That a QoS 2 message may have gone to a member is with the store before it goes: after a
-     * crash nobody else gets it.
+     * That a QoS 2 message may have gone to a member is noted in the store before it goes: after a
+     * crash nobody else gets it. False if there is nothing to note.
      */
-    private void begins(ToMember departure) {
+    private boolean begins(ToMember departure) {
         Archive archive = home.archive();
         Keep keep = departure.keep;
-        if (archive != null && keep != null && departure.qos == 2) {
-            archive.begun(keep);
-            home.handOver();
+        if (archive == null || keep == null || departure.qos != 2) {
+            return false;
         }
+        archive.begun(keep);
+        home.handOver();
+        return true;
     }
 
     private Frame frame(ToMember departure) {
         String group = departure.member.group().toString();
         Carried message = Carried.of(departure.message, home.now());
-        if (departure.place != null) {
-            return new Frame.Lane(departure.id, group, departure.place, message);
+        if (departure.session.isLanes()) {
+            return new Frame.Lane(
+                    departure.id,
+                    group,
+                    departure.after,
+                    departure.session.seniority(departure.message, departure.hold),
+                    message);
         }
         return new Frame.Directed(
                 departure.id,
@@ -128,15 +181,24 @@ final class ToMembers {
                 message);
     }
 
-    /** Whether it is not known yet if deliveries hold keys of the group's lanes. */
+    /** The lanes of a group are not where they were: first all is answered that went there. */
+    void redirect(Group group) {
+        convoys.halt(group);
+    }
+
+    /** Whether it is not known yet where something is that was in the group's lanes. */
     boolean isHolding(Group group) {
-        return courses.values().stream()
-                .flatMap(
-                        each ->
-                                Stream.concat(
-                                        each.recent.values().stream(),
-                                        each.doubtful.values().stream()))
-                .anyMatch(each -> each.isHeld() && each.member.group().equals(group));
+        return open(group).anyMatch(ToMember::isOfLanes);
+    }
+
+    /** Whether something of the group may still come back. */
+    boolean isUnderWay(Group group) {
+        return open(group).findAny().isPresent();
+    }
+
+    private Stream<ToMember> open(Group group) {
+        return Stream.concat(courses.values().stream().flatMap(Course::all), returning.stream())
+                .filter(each -> each.member.group().equals(group));
     }
 
     /** False if nothing like that is on its way. */
@@ -150,12 +212,7 @@ final class ToMembers {
         switch (answer.verdict()) {
             case ACCEPTED -> {
                 accepted(departure, answer.free(), order);
-                departure.settle();
-                if (departure.isHeld()) {
-                    home.drop(departure.keep);
-                } else {
-                    over(departure);
-                }
+                taken(departure);
             }
             case TOO_LARGE -> {
                 accepted(departure, answer.free(), order);
@@ -192,6 +249,18 @@ final class ToMembers {
         }
     }
 
+    private void taken(ToMember departure) {
+        departure.settle();
+        if (departure.isHeld()) {
+            home.drop(departure.keep);
+            return;
+        }
+        if (departure.hold != null) {
+            home.groups().keyHolds().surrender(departure.hold);
+        }
+        over(departure);
+    }
+
     private void refused(ToMember departure) {
         home.meter().count(Counter.CLUSTER_REFUSED);
         goesBack(departure);
@@ -213,6 +282,9 @@ final class ToMembers {
         if (hold != null) {
             home.over(hold);
         }
+        if (departure.session.isLanes()) {
+            convoys.leaves(departure.member.group());
+        }
     }
 
     /** Before the group may turn to others, if it waits for what comes back. */
@@ -224,6 +296,12 @@ final class ToMembers {
         }
         home.takeBackLater(
                 group, new Pending(departure.message, null, departure.hold, departure.keep));
+        returning.add(departure);
+        home.later(returning::remove);
+        if (departure.session.isLanes()) {
+            convoys.halt(group);
+            convoys.leaves(group);
+        }
         departure.settle();
         releases(departure);
     }
@@ -283,6 +361,9 @@ final class ToMembers {
 
     /** Nobody knows what became of it. */
     private void doubts(Course course, ToMember departure) {
+        if (departure.session.isLanes()) {
+            convoys.halt(departure.member.group());
+        }
         if (departure.isBound()) {
             departure.settle();
             releases(departure);

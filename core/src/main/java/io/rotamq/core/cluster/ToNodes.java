@@ -9,6 +9,7 @@ import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,11 @@ final class ToNodes {
         return courses.values().stream().mapToInt(course -> course.open.size()).sum();
     }
 
+    boolean hasSentAll(Peer peer) {
+        Course course = course(peer);
+        return course.up && !course.stalled;
+    }
+
     private Course course(Peer peer) {
         Course known = courses.get(peer);
         if (known != null) {
@@ -79,7 +85,9 @@ final class ToNodes {
             return;
         }
         ToNode departure = new ToNode(ids.next(), peer, message);
-        departure.incarnation = peer.incarnation();
+
+        NodeRecord registered = peer.record();
+        departure.incarnation = registered == null ? peer.incarnation() : registered.incarnation();
         course.open.put(departure.id, departure);
         course.bytes += message.size();
         home.memory().charge(message.size());

@@ -48,6 +48,21 @@ public final class Journal {
 
         /** The store has failed: nothing is known of what was written. */
         default void failed() {}
+
+        /** For what has to go on though the store has failed. */
+        static Action eitherWay(Runnable action) {
+            return new Action() {
+                @Override
+                public void committed() {
+                    action.run();
+                }
+
+                @Override
+                public void failed() {
+                    action.run();
+                }
+            };
+        }
     }
 
     private record Waiting(long position, Action action) {}

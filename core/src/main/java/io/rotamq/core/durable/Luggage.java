@@ -8,10 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * something among these records alone; the node that takes it in gives its own.
  *
  * @param deliveries what the client is owed: what is in flight, then what waits, in order
- * @param identities of the messages, by their numbers, and of others under numbers below zero: what
- *     may come on another way too
+ * @param past what it must not get again
  * @param messages those that the deliveries refer to, in order of arrival
  */
 public record Luggage(
@@ -30,14 +27,33 @@ public record Luggage(
         List<InboundRecord> inbound,
         List<MessageRecord> messages,
         List<DeliveryRecord> deliveries,
-        Map<Long, Long> identities) {
+        Past past) {
     /** The number of the session among its own records. */
     public static final long SESSION = 1;
 
-    private static final String IDENTITY = "identity";
+    /** Rough bytes of a record, a payload aside. */
+    private static final long RECORD = 64;
+
+    private static final String SEEN = "seen";
+    private static final String HORIZON = "horizon";
 
     /** How many items there are besides this one. */
     private static final String COUNT = "count";
+
+    /**
+     * Identities of messages for plain subscriptions that may come on another way too.
+     *
+     * @param seen single ones that the session has had
+     * @param horizon of each series the latest that the nodes have had where the session was
+     */
+    public record Past(List<Long> seen, List<Long> horizon) {
+        public static final Past NONE = new Past(List.of(), List.of());
+    }
+
+    /** Whether it is only messages, for a session that the receiver has. */
+    public boolean isRest() {
+        return session.expiry() == 0;
+    }
 
     /** One record: the label of its kind, its key and its value. */
     public record Item(String kind, byte[] key, byte[] value) {
@@ -45,6 +61,14 @@ public record Luggage(
         public int size() {
             return kind.length() + key.length + value.length;
         }
+    }
+
+    /** Rough size in bytes; never 0. */
+    public long size() {
+        return RECORD * (1 + subscriptions.size() + deliveries.size())
+                + messages.stream()
+                        .mapToLong(each -> RECORD + each.content().publish().payload().length)
+                        .sum();
     }
 
     /** The records, as they are sent. */
@@ -57,13 +81,22 @@ public record Luggage(
         deliveries.forEach(record -> record.put(batch));
         List<Item> items = new ArrayList<>(batch.entries());
         batch.forEach(new Unwrapping(items));
-        identities.forEach((number, identity) -> items.add(identity(number, identity)));
+        items.add(numbers(SEEN, past.seen()));
+        items.add(numbers(HORIZON, past.horizon()));
         items.add(new Item(COUNT, new byte[0], bytes(items.size())));
         return items;
     }
 
-    private static Item identity(long number, long identity) {
-        return new Item(IDENTITY, bytes(number), bytes(identity));
+    private static Item numbers(String kind, List<Long> numbers) {
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES * numbers.size());
+        numbers.forEach(value::putLong);
+        return new Item(kind, new byte[0], value.array());
+    }
+
+    private static void readNumbers(byte[] value, List<Long> numbers) {
+        for (ByteBuffer in = ByteBuffer.wrap(value); in.remaining() >= Long.BYTES; ) {
+            numbers.add(in.getLong());
+        }
     }
 
     private static long number(byte[] bytes) {
@@ -113,7 +146,7 @@ public record Luggage(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
-                        new HashMap<>());
+                        new Past(new ArrayList<>(), new ArrayList<>()));
         Set<String> seen = new HashSet<>();
         long expected = -1;
         for (Item item : items) {
@@ -131,9 +164,8 @@ public record Luggage(
                 case "message" -> luggage.messages.add(MessageRecord.read(key, value));
                 case "delivery" -> luggage.deliveries.add(DeliveryRecord.read(key, value));
                 case COUNT -> expected = number(value);
-                case IDENTITY -> {
-                    luggage.identities.put(number(key), number(value));
-                }
+                case SEEN -> readNumbers(value, luggage.past.seen());
+                case HORIZON -> readNumbers(value, luggage.past.horizon());
                 default -> {}
             }
         }
@@ -153,7 +185,7 @@ public record Luggage(
                 luggage.inbound,
                 luggage.messages,
                 luggage.deliveries,
-                luggage.identities);
+                luggage.past);
     }
 
     /** The same; null if a record is damaged. */

@@ -6,11 +6,19 @@ import io.rotamq.core.port.Store.Kind;
 /**
  * A message that sessions or groups refer to by its number. It is written after those references
  * were handed over: that it is there says that the publish as a whole is.
+ *
+ * @param identity in a cluster; 0 on a node that is alone
  */
-public record MessageRecord(long id, Content content) {
+public record MessageRecord(long id, Content content, long identity) {
+    /** The version of those with an identity, which follows the content. */
+    private static final int IDENTIFIED = 3;
+
     public void put(Batch batch) {
-        batch.put(Kind.MESSAGE).u64(id).value().u8(Content.VERSION);
+        batch.put(Kind.MESSAGE).u64(id).value().u8(identity == 0 ? Content.VERSION : IDENTIFIED);
         content.write(batch);
+        if (identity != 0) {
+            batch.u64(identity);
+        }
         batch.end();
     }
 
@@ -20,9 +28,10 @@ public record MessageRecord(long id, Content content) {
 
     public static MessageRecord read(byte[] key, byte[] value) {
         long id = RecordReader.key(Kind.MESSAGE, key).u64();
-        RecordReader in = RecordReader.value(Kind.MESSAGE, value, Content.VERSION);
+        RecordReader in = RecordReader.value(Kind.MESSAGE, value, IDENTIFIED);
         Content content = Content.read(in);
+        long identity = in.version() < IDENTIFIED ? 0 : in.u64();
         in.end();
-        return new MessageRecord(id, content);
+        return new MessageRecord(id, content, identity);
     }
 }

@@ -15,10 +15,28 @@ import org.jspecify.annotations.Nullable;
  * @param away since when its client is away, milliseconds of the wall clock; {@link #CONNECTED}
  * @param will to be published when the connection is lost or its delay is over
  */
-public record SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will) {
+public record SessionRecord(
+        long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody) {
     public static final long CONNECTED = -1;
 
     private static final int VERSION = 1;
+
+    /** The version of sessions that were sent to another node, which says how. */
+    private static final int SENT = 2;
+
+    /** Whether another node may have the session as well; written down before it is sent. */
+    public enum Custody {
+        HERE,
+        /** Handed over by a node that stops: it is still here if the registry says so. */
+        OFFERED,
+        /** Sent to its new owner: it never goes on here. */
+        GIVEN
+    }
+
+    /** A session that no other node was sent. */
+    public SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will) {
+        this(id, clientId, expiry, away, will, Custody.HERE);
+    }
 
     /**
      * A will that is being published, apart from the session that it was of: written as a session
@@ -40,13 +58,16 @@ public record SessionRecord(long id, String clientId, long expiry, long away, @N
     }
 
     public void put(Batch batch) {
-        batch.put(Kind.SESSION).u64(id).value().u8(VERSION);
+        batch.put(Kind.SESSION).u64(id).value().u8(custody == Custody.HERE ? VERSION : SENT);
         Fields.text(batch, clientId);
         batch.varint(expiry).varint(away + 1);
         Will last = will;
         Fields.flag(batch, last != null);
         if (last != null) {
             write(last, batch);
+        }
+        if (custody != Custody.HERE) {
+            Fields.flag(batch, custody == Custody.GIVEN);
         }
         batch.end();
     }
@@ -75,13 +96,17 @@ public record SessionRecord(long id, String clientId, long expiry, long away, @N
 
     public static SessionRecord read(byte[] key, byte[] value) {
         long id = RecordReader.key(Kind.SESSION, key).u64();
-        RecordReader in = RecordReader.value(Kind.SESSION, value, VERSION);
+        RecordReader in = RecordReader.value(Kind.SESSION, value, SENT);
         String clientId = in.text();
         long expiry = in.varint();
         long away = in.varint() - 1;
         Will will = in.flag() ? readWill(in) : null;
+        Custody custody = Custody.HERE;
+        if (in.version() == SENT) {
+            custody = in.flag() ? Custody.GIVEN : Custody.OFFERED;
+        }
         in.end();
-        return new SessionRecord(id, clientId, expiry, away, will);
+        return new SessionRecord(id, clientId, expiry, away, will, custody);
     }
 
     private static void write(Will will, Batch out) {

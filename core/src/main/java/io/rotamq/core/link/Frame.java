@@ -80,17 +80,22 @@ public sealed interface Frame {
         public record Free(String group, String member, long joined, int free) {}
     }
 
-    /** A message for the lanes of a group that the receiver keeps; answered. */
-    record Lane(long id, String group, Place place, Carried message) implements Frame {}
+    /**
+     * A message for the lanes of a group that the receiver keeps, or for its backlog from a node
+     * that stops; answered.
+     *
+     * @param after the one before it, if that is not answered yet: when that was refused, so is
+     *     this; else 0
+     * @param seniority the greater, the earlier in its lane: {@link #NEW}, {@link #RETURNED}, or
+     *     between these for what waited at an earlier keeper
+     */
+    record Lane(long id, String group, long after, long seniority, Carried message)
+            implements Frame {
+        /** It has been in no lane yet. */
+        public static final long NEW = 0;
 
-    /** Where a message goes in its lane. */
-    enum Place {
-        /** Behind all others: it was published just now. */
-        LAST,
-        /** Before those: it waited in the lanes that the sender kept until now. In order. */
-        BEFORE_NEW,
-        /** Before all others: it was given out already. */
-        FIRST
+        /** It was given out already, and that delivery is over by this. */
+        public static final long RETURNED = 1L << 61;
     }
 
     /**
@@ -102,23 +107,31 @@ public sealed interface Frame {
 
     /**
      * Deliveries of the sender that hold routing keys: their messages without payload. In pieces.
+     *
+     * @param adopted how many such deliveries have come to the sender from other nodes so far
      */
-    record LanesHeld(String group, long round, List<Carried> held, boolean last) implements Frame {}
+    record LanesHeld(String group, long round, long adopted, List<Carried> held, boolean last)
+            implements Frame {}
 
     /** The sender is being stopped: it keeps no lanes any more. */
     record Leaving(long incarnation) implements Frame {}
 
-    /** The session of a client is wanted: its sender owns it now. Answered with {@link Session}. */
-    record Take(long id, String clientId, long epoch, boolean discard) implements Frame {}
+    /**
+     * The session of a client is wanted: its sender owns it now. Answered with {@link Session}.
+     *
+     * @param will seal of the will that the sender took out of the registry with that; 0 for none
+     */
+    record Take(long id, String clientId, long epoch, boolean discard, long will)
+            implements Frame {}
 
     /**
      * A session that moves, as records of a store: kinds, keys and values in turn. In pieces.
      *
      * @param id of the {@link Take} that it answers
-     * @param present whether there was one
+     * @param willDue whether the will that was named there is to be published
+     * @param items none if there is no session; else repeated until {@link Moved} comes
      */
-    record Session(
-            long id, String clientId, boolean present, List<Luggage.Item> items, boolean last)
+    record Session(long id, boolean willDue, List<Luggage.Item> items, boolean last)
             implements Frame {}
 
     /**
@@ -130,9 +143,25 @@ public sealed interface Frame {
 
     /**
      * Ends a {@link Take} or a {@link Handover}: {@link Verdict#ACCEPTED} if the session goes on at
-     * the sender, so that nothing of it need stay at the receiver.
+     * the sender, so that nothing of it need stay at the receiver; {@link Verdict#NOT_OWNER} if
+     * nothing of it was taken; {@link Verdict#GONE} if nobody knows.
+     *
+     * @param revision of the registry from which on the session's subscriptions are known at the
+     *     sender
      */
-    record Moved(long id, String clientId, Verdict verdict) implements Frame {}
+    record Moved(long id, Verdict verdict, long revision) implements Frame {
+        /** For a revision: the registry has not answered in time. */
+        public static final long UNANNOUNCED = -1;
+    }
+
+    /**
+     * Asks for {@link Flushed} behind all messages for plain subscribers that the receiver routed
+     * before it knew that revision of the registry. Repeated until then.
+     */
+    record Flush(long id, long revision) implements Frame {}
+
+    /** Answers a {@link Flush}. */
+    record Flushed(long id) implements Frame {}
 
     /**
      * The last message of a topic, or with an empty payload that there is none.

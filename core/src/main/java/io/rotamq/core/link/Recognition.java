@@ -59,6 +59,14 @@ public final class Recognition {
         }
     }
 
+    /** Whether a message has arrived and was not refused. */
+    public synchronized boolean isTaken(long id) {
+        Ring ring = ring(id);
+        byte answer = ring.answers[at(id)];
+        return ring.ids[at(id)] == id
+                && (answer == UNDER_WAY || VERDICTS[answer] == Verdict.ACCEPTED);
+    }
+
     /** Another process of the peer begins, and nothing of the one before comes any more. */
     public synchronized void clear() {
         Arrays.fill(rings, null);

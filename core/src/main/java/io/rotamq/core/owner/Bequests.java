@@ -1,75 +1,29 @@
 package io.rotamq.core.owner;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
- * Wills that this node is about to publish, and has asked the registry for. If the session gets
- * another owner at that moment the registry says no; but the next owner leaves them to this node if
- * it finds it. Any thread.
+ * Wills that have become due on this node and that it has not published, by their seals. If the
+ * session has got another owner meanwhile, that one has taken the will out of the registry and asks
+ * whether it is due: only this node knows how the connection ended. Any thread.
  */
 public final class Bequests {
-    private static final int REMEMBERED = 10_000;
+    /** Those that nobody asks for stay behind. */
+    private static final int REMEMBERED = 100_000;
 
-    /** By client; guarded by this. */
-    private final Map<String, List<Bequest>> open = new Latest<>(REMEMBERED);
+    /** How often: connections that follow each other may leave the same will. Guarded by this. */
+    private final Map<Long, Integer> due = new Latest<>(REMEMBERED);
 
-    /** Runs on its shard, once. */
-    private final class Bequest implements Runnable {
-        private final String clientId;
-        private final Consumer<Runnable> shard;
-        private final Runnable publish;
-        private boolean done;
+    synchronized void add(long seal) {
+        due.merge(seal, 1, Integer::sum);
+    }
 
-        Bequest(String clientId, Consumer<Runnable> shard, Runnable publish) {
-            this.clientId = clientId;
-            this.shard = shard;
-            this.publish = publish;
+    /** Whether that will is due; it is the caller's business from now on. */
+    public synchronized boolean take(long seal) {
+        if (seal == 0 || !due.containsKey(seal)) {
+            return false;
         }
-
-        @Override
-        public void run() {
-            if (!done) {
-                done = true;
-                remove(this);
-                publish.run();
-            }
-        }
-    }
-
-    /**
-     * Remembers a will until it is published.
-     *
-     * @param shard runs something on the shard of the session
-     * @return publishes the will there, unless that was done
-     */
-    public synchronized Runnable add(String clientId, Consumer<Runnable> shard, Runnable publish) {
-        Bequest bequest = new Bequest(clientId, shard, publish);
-        open.computeIfAbsent(clientId, id -> new ArrayList<>(1)).add(bequest);
-        return bequest;
-    }
-
-    private synchronized void remove(Bequest bequest) {
-        List<Bequest> all = open.get(bequest.clientId);
-        if (all != null && all.remove(bequest) && all.isEmpty()) {
-            open.remove(bequest.clientId);
-        }
-    }
-
-    /** They are this node's to publish, whatever the registry will say. */
-    public void execute(String clientId) {
-        take(clientId).forEach(bequest -> bequest.shard.accept(bequest));
-    }
-
-    /** The next owner went on without this node, and has seen to them. */
-    public void forget(String clientId) {
-        take(clientId);
-    }
-
-    private synchronized List<Bequest> take(String clientId) {
-        List<Bequest> all = open.remove(clientId);
-        return all == null ? List.of() : all;
+        due.computeIfPresent(seal, (_, count) -> count > 1 ? count - 1 : null);
+        return true;
     }
 }

@@ -1,28 +1,25 @@
 package io.rotamq.core.owner;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that wait until this node owns their sessions, and what the registry answers. Whoever
- * comes while another waits for the same session waits with it. Owned by the shard; answers come on
- * the registry's threads.
+ * comes while another waits for the same session waits with it. Owned by the shard.
  */
 public final class Entrances {
-    private final Consumer<Runnable> shard;
+    private final Loop loop;
     private final Owners owners;
     private final Outcome outcome;
-    private final Map<String, Deque<Waiter>> waiting = new HashMap<>();
+    private final Map<String, Attempt> attempts = new HashMap<>();
 
-    /**
-     * @param shard runs what the registry's threads have to say on the shard
-     */
-    public Entrances(Consumer<Runnable> shard, Owners owners, Outcome outcome) {
-        this.shard = shard;
+    public Entrances(Loop loop, Owners owners, Outcome outcome) {
+        this.loop = loop;
         this.owners = owners;
         this.outcome = outcome;
     }
@@ -40,142 +37,134 @@ public final class Entrances {
         ALL,
         /** That it ends the session. */
         CLEAN,
-        /** It is here already. */
+        /** It is here already, and its will stays in the record. */
         NOTHING
     }
 
     /** Hears what becomes of it, on the shard. */
     public interface Outcome {
-        void owned(
-                String clientId,
-                OwnerRecord wanted,
-                long epoch,
-                @Nullable OwnerRecord before,
-                Wish wish);
+        /** Those who wait do so until {@link #open}. */
+        void owned(String clientId, Ownership ownership, @Nullable OwnerRecord before, Wish wish);
 
-        void refused(String clientId, String reason);
+        /** Nobody waits any more. */
+        void refused(String clientId);
     }
 
-    /** Who waits for a session, and how it is asked for. */
+    /** A client, and how it would ask for its session. */
     private record Waiter(Entrance entrance, OwnerRecord wanted, Wish wish) {}
 
     public boolean has(String clientId) {
-        return waiting.containsKey(clientId);
+        return attempts.containsKey(clientId);
     }
 
     public boolean isEmpty() {
-        return waiting.isEmpty();
+        return attempts.isEmpty();
     }
 
+    /** Gets the session of a client that connects, whoever owns it. */
     public void acquire(String clientId, OwnerRecord wanted, Wish wish, Entrance entrance) {
-        Waiter waiter = new Waiter(entrance, wanted, wish);
-        Deque<Waiter> before = waiting.get(clientId);
-        if (before != null) {
-            before.add(waiter);
-            return;
+        Attempt attempt = attempts.get(clientId);
+        if (attempt == null) {
+            new Attempt(clientId, wanted, wish, _ -> true, entrance).begin();
+        } else {
+            attempt.others.add(new Waiter(entrance, wanted, wish));
         }
-        begin(clientId).add(waiter);
-        owners.acquire(clientId, wanted, new Acquiring(clientId, wanted, wish));
     }
 
-    private Deque<Waiter> begin(String clientId) {
-        Deque<Waiter> waiters = new ArrayDeque<>(2);
-        waiting.put(clientId, waiters);
-        return waiters;
-    }
-
-    /** What is here already is to be this node's, unless another has got hold of it. */
-    public void claim(String clientId, OwnerRecord wanted) {
-        owners.claim(clientId, wanted, new Conditional(clientId, wanted, begin(clientId), 0));
-    }
-
-    /** Gets a session that a node hands over, unless somebody else has got it. */
-    public void inherit(
-            String clientId, OwnerRecord wanted, String from, long process, Entrance entrance) {
-        if (waiting.containsKey(clientId)) {
-            entrance.refused("its client is connecting");
-            return;
-        }
-        Deque<Waiter> waiters = begin(clientId);
-        waiters.add(new Waiter(entrance, wanted, Wish.NOTHING));
-        owners.inherit(
-                clientId, wanted, from, process, new Conditional(clientId, wanted, waiters, 1));
+    /**
+     * Gets a session that is here already, stored or handed over, and that nobody {@linkplain #has
+     * waits for}.
+     *
+     * @param free whether a record, or that there is none, lets this node have it
+     */
+    public void claim(
+            String clientId,
+            long expiry,
+            Predicate<@Nullable OwnerRecord> free,
+            @Nullable Entrance entrance) {
+        new Attempt(clientId, owners.record(expiry, null), Wish.NOTHING, free, entrance).begin();
     }
 
     public void open(String clientId) {
-        Deque<Waiter> waiters = waiting.remove(clientId);
-        if (waiters != null) {
-            waiters.forEach(waiter -> waiter.entrance().open());
+        Attempt attempt = Objects.requireNonNull(attempts.remove(clientId));
+        if (attempt.first != null) {
+            attempt.first.open();
         }
+        attempt.others.forEach(waiter -> waiter.entrance().open());
     }
 
-    public void refuse(String clientId, String reason) {
-        Deque<Waiter> waiters = waiting.remove(clientId);
-        if (waiters != null) {
-            waiters.forEach(waiter -> waiter.entrance().refused(reason));
-        }
-    }
-
-    private final class Acquiring implements Owners.Acquired {
+    private final class Attempt implements Acquisition.Bidder {
         private final String clientId;
         private final OwnerRecord wanted;
-        private final Wish wish;
+        private final Predicate<@Nullable OwnerRecord> free;
 
-        Acquiring(String clientId, OwnerRecord wanted, Wish wish) {
+        /** They came later, and try for themselves if this attempt fails. */
+        private final List<Waiter> others = new ArrayList<>(0);
+
+        private Wish wish;
+        private @Nullable Entrance first;
+
+        Attempt(
+                String clientId,
+                OwnerRecord wanted,
+                Wish wish,
+                Predicate<@Nullable OwnerRecord> free,
+                @Nullable Entrance first) {
             this.clientId = clientId;
             this.wanted = wanted;
             this.wish = wish;
+            this.free = free;
+            this.first = first;
+        }
+
+        void begin() {
+            attempts.put(clientId, this);
+            new Acquisition(clientId, owners, loop, this).begin();
         }
 
         @Override
-        public void owned(long epoch, @Nullable OwnerRecord before) {
-            shard.accept(() -> outcome.owned(clientId, wanted, epoch, before, wish));
+        public @Nullable OwnerRecord bid(@Nullable OwnerRecord present) {
+            if (!free.test(present)) {
+                return null;
+            }
+            return wish == Wish.NOTHING && present != null
+                    ? wanted.with(wanted.expiry(), present.will())
+                    : wanted;
         }
-
-        @Override
-        public void failed(String reason) {
-            shard.accept(() -> outcome.refused(clientId, reason));
-        }
-    }
-
-    /** Clients that connect meanwhile do not depend on what becomes of this attempt. */
-    private final class Conditional implements Owners.Acquired {
-        private final String clientId;
-        private final Deque<Waiter> waiters;
-        private final int own;
-        private final Acquiring acquiring;
 
         /**
-         * @param own how many wait for this attempt alone, before all others
+         * Clients are not kept waiting, and the clean start of one that is refused ends nothing.
          */
-        Conditional(String clientId, OwnerRecord wanted, Deque<Waiter> waiters, int own) {
-            this.clientId = clientId;
-            this.waiters = waiters;
-            this.own = own;
-            this.acquiring = new Acquiring(clientId, wanted, Wish.NOTHING);
+        @Override
+        public void delayed(String reason) {
+            if (wish != Wish.NOTHING) {
+                wish = Wish.ALL;
+                refuseFirst(reason);
+            }
+            others.forEach(waiter -> waiter.entrance().refused(reason));
+            others.clear();
+        }
+
+        private void refuseFirst(String reason) {
+            if (first != null) {
+                first.refused(reason);
+                first = null;
+            }
         }
 
         @Override
-        public void owned(long epoch, @Nullable OwnerRecord before) {
-            acquiring.owned(epoch, before);
+        public void owned(Ownership ownership, @Nullable OwnerRecord before) {
+            outcome.owned(clientId, ownership, before, wish);
         }
 
         @Override
         public void failed(String reason) {
-            shard.accept(() -> goOn(reason));
-        }
-
-        private void goOn(String reason) {
-            if (waiters.size() == own) {
-                outcome.refused(clientId, reason);
-                return;
+            attempts.remove(clientId);
+            refuseFirst(reason);
+            others.forEach(next -> acquire(clientId, next.wanted(), next.wish(), next.entrance()));
+            if (others.isEmpty()) {
+                outcome.refused(clientId);
             }
-            for (int i = 0; i < own; i++) {
-                waiters.remove().entrance().refused(reason);
-            }
-            Waiter next = waiters.element();
-            owners.acquire(
-                    clientId, next.wanted(), new Acquiring(clientId, next.wanted(), next.wish()));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.owner;
 
+import io.rotamq.core.link.Frame;
 import java.util.List;
 
 /** The other nodes, as this one sees them now. Any thread. */
@@ -18,4 +19,10 @@ public interface OtherNodes {
 
     /** The names of all nodes that the registry has, this one included, in order. */
     List<String> live();
+
+    /** Sends a frame; false if the link does not take it now. */
+    boolean send(String node, Frame frame);
+
+    /** Whether all this is as of that revision of the registry, or a later one. */
+    boolean knows(long revision);
 }

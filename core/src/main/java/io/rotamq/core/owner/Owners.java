@@ -5,14 +5,16 @@ import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,55 +23,64 @@ import org.jspecify.annotations.Nullable;
  * one map, answers come on the registry's threads.
  */
 public final class Owners implements OwnerFacts {
-    /** How often a client identifier may be contended for before its client is turned away. */
-    private static final int TRIES = 16;
+    /** Spreads serials over all numbers. */
+    private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
     private final String self;
+    private final long incarnation;
     private final Registry registry;
     private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
+    private final Bequests bequests = new Bequests();
+    private final AtomicLong serials;
+
+    /** Ownerships that have something to write. */
+    private final AtomicInteger changing = new AtomicInteger();
+
     private volatile Listener listener = Listener.NOBODY;
     private volatile boolean told;
 
-    public Owners(String self, Registry registry) {
+    /** What waits for that; guarded by this. */
+    private final List<Runnable> early = new ArrayList<>();
+
+    /** The latest revision that was told; the registry's thread only. */
+    private long latest;
+
+    public Owners(String self, long incarnation, Registry registry) {
         this.self = self;
+        this.incarnation = incarnation;
         this.registry = registry;
+        this.serials = new AtomicLong((self.hashCode() * MIX + incarnation) * MIX);
     }
 
     /**
      * What is known of an owner.
      *
      * @param epoch revision of the record
+     * @param executed whether the node was taken for dead, and the will published
      */
-    public record Known(String node, long epoch) {}
+    public record Known(String node, long epoch, boolean executed) {}
 
-    /** Hears of sessions that other nodes own from now on; on the registry's thread. */
+    /** Hears what others do to records; on the registry's thread. */
     public interface Listener {
         Listener NOBODY = new Listener() {};
 
-        default void owned(String clientId, Known owner) {}
+        /** The record of a client is gone, or was written by another node. */
+        default void changed(String clientId) {}
 
-        /** All that is known was replaced. */
-        default void replaced() {}
-    }
-
-    /** What became of an attempt to own a session. */
-    public interface Acquired {
         /**
-         * This node owns it.
+         * All that is known was replaced.
          *
-         * @param before what was recorded until now; null for nothing
+         * @param wiped whether the registry has lost its data, so that no epoch of before counts
          */
-        void owned(long epoch, @Nullable OwnerRecord before);
-
-        void failed(String reason);
+        default void replaced(boolean wiped) {}
     }
 
     /** What became of a change of a record that this node wrote. */
-    public interface Changed {
+    interface Changed {
         void changed(long epoch);
 
         /** It is not as it was at that epoch: what is there now. */
-        void conflicted(@Nullable Entry present);
+        void conflicted(@Nullable OwnerRecord present, long epoch);
 
         void failed(String reason);
     }
@@ -83,6 +94,20 @@ public final class Owners implements OwnerFacts {
         return told;
     }
 
+    synchronized void whenTold(Runnable action) {
+        if (told) {
+            action.run();
+        } else {
+            early.add(action);
+        }
+    }
+
+    private synchronized void tell() {
+        told = true;
+        early.forEach(Runnable::run);
+        early.clear();
+    }
+
     public @Nullable Known owner(String clientId) {
         return known.get(clientId);
     }
@@ -91,132 +116,68 @@ public final class Owners implements OwnerFacts {
         return known.size();
     }
 
-    /** Calls {@code sink} with the node of each session. */
-    public void forEachOwner(Consumer<String> sink) {
-        known.values().forEach(owner -> sink.accept(owner.node()));
+    /** Calls {@code sink} with the owner of each session. */
+    void forEach(BiConsumer<String, Known> sink) {
+        known.forEach(sink);
     }
 
-    /** Calls {@code sink} with all sessions of a node. */
-    public void forEach(String node, BiConsumer<String, Known> sink) {
-        known.forEach(
-                (clientId, owner) -> {
-                    if (owner.node().equals(node)) {
-                        sink.accept(clientId, owner);
-                    }
-                });
+    /** Wills that are due here. */
+    public Bequests bequests() {
+        return bequests;
     }
 
-    /**
-     * Makes this node the owner, whoever is it now. What another node recorded is read first, since
-     * a will may be in it that falls to the new owner.
-     */
-    public void acquire(String clientId, OwnerRecord record, Acquired acquired) {
-        new Acquisition(clientId, record, _ -> true, acquired).begin(known.get(clientId));
+    /** The record for one attempt of this process to own a session. */
+    public OwnerRecord record(long expiry, @Nullable Will will) {
+        return new OwnerRecord(self, incarnation, serial(), expiry, will, null, 0);
     }
 
-    /** The same of what is here already, unless another node has got hold of it meanwhile. */
-    public void claim(String clientId, OwnerRecord record, Acquired acquired) {
-        new Acquisition(
-                        clientId,
-                        record,
-                        present -> present == null || isOf(present, self),
-                        acquired)
-                .begin(known.get(clientId));
+    long serial() {
+        return serials.incrementAndGet() * MIX;
     }
 
-    /**
-     * The same, if the owner is that process of a node now, or this node by a write that was not
-     * answered.
-     */
-    public void inherit(
-            String clientId, OwnerRecord record, String from, long process, Acquired acquired) {
-        Predicate<@Nullable OwnerRecord> free =
-                present ->
-                        isOf(present, self)
-                                || (isOf(present, from) && present.incarnation() == process);
-        read(clientId, new Acquisition(clientId, record, free, acquired));
+    /** Whether a record names this node, whichever process of it. */
+    public boolean isOwn(OwnerRecord record) {
+        return record.node().equals(self);
     }
 
-    private static boolean isOf(@Nullable OwnerRecord record, String node) {
-        return record != null && record.node().equals(node);
+    boolean isOfThisProcess(OwnerRecord record) {
+        return isOwn(record) && record.incarnation() == incarnation;
     }
 
-    /** One attempt to own a session. */
-    private final class Acquisition implements Registry.Answer, Read {
-        private final String clientId;
-        private final OwnerRecord record;
-        private final Predicate<@Nullable OwnerRecord> free;
-        private final Acquired acquired;
-        private @Nullable OwnerRecord before;
-        private int tries = TRIES;
+    /** Whether the will is due that a record of this node held, of a session that is over. */
+    public boolean leftWillDue(OwnerRecord own, boolean clean) {
+        return isOfThisProcess(own) ? bequests.take(own.seal()) : own.isWillDue(clean);
+    }
 
-        /**
-         * @param free whether a record, or that there is none, lets this node have the session
-         */
-        Acquisition(
-                String clientId,
-                OwnerRecord record,
-                Predicate<@Nullable OwnerRecord> free,
-                Acquired acquired) {
-            this.clientId = clientId;
-            this.free = free;
-            this.record = record;
-            this.acquired = acquired;
-        }
+    String self() {
+        return self;
+    }
 
-        void begin(@Nullable Known owner) {
-            if (owner == null) {
-                write(Registry.ABSENT);
-            } else {
-                Owners.this.read(clientId, this);
-            }
-        }
+    /** Why agreement is not to be had now; null if it may be. */
+    @Nullable String obstacle() {
+        return registry.state() instanceof Registry.State.Unreachable(String why) ? why : null;
+    }
 
-        private void write(long expected) {
-            String text = record.after(before).toString();
-            registry.write(new Write(key(clientId), text, expected, false), this);
-        }
+    void changeBegins() {
+        changing.incrementAndGet();
+    }
 
-        @Override
-        public void found(@Nullable OwnerRecord present, long epoch) {
-            if (!free.test(present)) {
-                acquired.failed("the session has another owner already");
-                return;
-            }
-            before = present;
-            write(present == null ? Registry.ABSENT : epoch);
-        }
+    void changeEnds() {
+        changing.decrementAndGet();
+    }
 
-        @Override
-        public void written(long revision) {
-            learn(clientId, new Known(self, revision));
-            acquired.owned(revision, before);
-        }
-
-        @Override
-        public void conflicted(@Nullable Entry present) {
-            if (tries-- == 0) {
-                acquired.failed("many nodes want the session of this client");
-            } else {
-                found(
-                        present == null ? null : OwnerRecord.parse(present.value()),
-                        present == null ? 0 : present.revision());
-            }
-        }
-
-        @Override
-        public void failed(String reason) {
-            acquired.failed(reason);
-        }
+    /** Whether the registry has all that this node has to say of its sessions. */
+    public boolean isSettled() {
+        return changing.get() == 0;
     }
 
     /**
-     * Changes the record of a session that this node owns.
+     * Changes the record of a session.
      *
      * @param record null to remove it
-     * @param epoch at which this node owns it
+     * @param epoch that the record has to have
      */
-    public void change(String clientId, @Nullable OwnerRecord record, long epoch, Changed changed) {
+    void change(String clientId, @Nullable OwnerRecord record, long epoch, Changed changed) {
         String value = record == null ? null : record.toString();
         registry.write(
                 new Write(key(clientId), value, epoch, false),
@@ -227,14 +188,20 @@ public final class Owners implements OwnerFacts {
                             known.computeIfPresent(
                                     clientId, (id, k) -> k.epoch() <= epoch ? null : k);
                         } else {
-                            learn(clientId, new Known(record.node(), revision));
+                            learn(clientId, of(record, revision));
                         }
                         changed.changed(revision);
                     }
 
                     @Override
                     public void conflicted(@Nullable Entry present) {
-                        changed.conflicted(present);
+                        if (present == null) {
+                            changed.conflicted(null, Registry.ABSENT);
+                            return;
+                        }
+                        OwnerRecord there = OwnerRecord.parse(present.value());
+                        learn(clientId, of(there, present.revision()));
+                        changed.conflicted(there, present.revision());
                     }
 
                     @Override
@@ -245,7 +212,7 @@ public final class Owners implements OwnerFacts {
     }
 
     /** Reads the whole record; null if there is none. */
-    public void read(String clientId, Read read) {
+    void read(String clientId, Read read) {
         registry.read(
                 key(clientId),
                 new Registry.Reading() {
@@ -264,7 +231,7 @@ public final class Owners implements OwnerFacts {
     }
 
     /** What {@link Owners#read} found. */
-    public interface Read {
+    interface Read {
         void found(@Nullable OwnerRecord record, long epoch);
 
         void failed(String reason);
@@ -272,6 +239,11 @@ public final class Owners implements OwnerFacts {
 
     @Override
     public void snapshot(List<Entry> owners, long revision) {
+        boolean wiped = revision < latest;
+        latest = revision;
+        if (wiped) {
+            known.clear();
+        }
         Set<String> there =
                 owners.stream().map(entry -> clientId(entry.key())).collect(Collectors.toSet());
         for (Map.Entry<String, Known> entry : known.entrySet()) {
@@ -280,22 +252,27 @@ public final class Owners implements OwnerFacts {
             }
         }
         owners.forEach(entry -> learn(clientId(entry.key()), of(entry)));
-        told = true;
-        listener.replaced();
+        tell();
+        listener.replaced(wiped);
     }
 
     @Override
     public void changed(Registry.Change change, long revision) {
         String clientId = clientId(change.key());
+        latest = revision;
         switch (change) {
             case Registry.Change.Written(Entry entry) -> {
                 Known now = of(entry);
                 learn(clientId, now);
-                listener.owned(clientId, now);
+                if (now.executed() || !now.node().equals(self)) {
+                    listener.changed(clientId);
+                }
             }
-            case Registry.Change.Removed _ ->
-                    known.computeIfPresent(
-                            clientId, (id, before) -> before.epoch() <= revision ? null : before);
+            case Registry.Change.Removed _ -> {
+                known.computeIfPresent(
+                        clientId, (id, before) -> before.epoch() <= revision ? null : before);
+                listener.changed(clientId);
+            }
         }
     }
 
@@ -305,7 +282,11 @@ public final class Owners implements OwnerFacts {
     }
 
     private static Known of(Entry entry) {
-        return new Known(OwnerRecord.parse(entry.value()).node(), entry.revision());
+        return of(OwnerRecord.parse(entry.value()), entry.revision());
+    }
+
+    private static Known of(OwnerRecord record, long epoch) {
+        return new Known(record.node(), epoch, record.isExecuted());
     }
 
     private static String key(String clientId) {

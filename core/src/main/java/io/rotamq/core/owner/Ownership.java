@@ -1,15 +1,19 @@
 package io.rotamq.core.owner;
 
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.mqtt.Will;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * That this node owns a session, from when it was acquired: changes of its record follow each
  * other, each under the epoch that the one before made. Owned by the session's shard.
+ *
+ * <p>A will is published once in the cluster [MQTT-3.1.2-10] because the registry is the only
+ * judge: the will that stood in the record when another node wrote it is that node's, all others
+ * are this one's.
  */
 public final class Ownership {
     /** How long to wait before the registry is asked again, in milliseconds. */
@@ -17,153 +21,196 @@ public final class Ownership {
 
     private final String clientId;
     private final Owners owners;
-    private final Consumer<Runnable> shard;
-    private final Later later;
+    private final Loop loop;
+
+    /** The first of them is under way. */
     private final Deque<Step> steps = new ArrayDeque<>(0);
+
+    /** Seals of wills that another node has taken out of the record. */
+    private final List<Long> forfeited = new ArrayList<>(0);
+
+    private OwnerRecord written;
     private long epoch;
-
-    /** The record as it was wanted last. */
-    private String latest;
-
-    private boolean busy;
     private boolean lost;
 
     /** Whether the first step may have been made already. */
     private boolean inDoubt;
 
-    /** Runs something on the shard later. */
-    public interface Later {
-        void schedule(long millis, Runnable action);
-    }
-
     /**
      * A change that is to be made.
      *
      * @param record null to remove it
-     * @param done run if it was made; not if somebody else owns the session
+     * @param seal of a will that is due
+     * @param publish publishes that will; null if there is none
      */
-    private record Step(@Nullable OwnerRecord record, @Nullable Runnable done) {}
+    private record Step(@Nullable OwnerRecord record, long seal, @Nullable Runnable publish) {}
 
-    /**
-     * @param acquired the record with which it was acquired
-     * @param shard runs what the registry's threads have to say on the session's shard
-     */
-    public Ownership(
-            String clientId,
-            OwnerRecord acquired,
-            long epoch,
-            Owners owners,
-            Consumer<Runnable> shard,
-            Later later) {
-        this.latest = acquired.toString();
+    Ownership(String clientId, OwnerRecord written, long epoch, Owners owners, Loop loop) {
         this.clientId = clientId;
+        this.written = written;
         this.epoch = epoch;
         this.owners = owners;
-        this.shard = shard;
-        this.later = later;
+        this.loop = loop;
     }
 
     public long epoch() {
         return epoch;
     }
 
-    /** Whether somebody else owns the session. */
+    /** Whether a change has found that the record is somebody else's, or gone. */
     public boolean isLost() {
         return lost;
     }
 
-    /** The record is this now, unless it was so before. */
-    public void record(OwnerRecord record) {
-        String text = record.toString();
-        if (text.equals(latest)) {
-            return;
-        }
-        Step last = steps.peekLast();
-        if (last != null && last.done() == null && last.record() != null) {
-            steps.removeLast();
-        }
-        add(new Step(record, null));
+    /** Whether the registry has all that it is to have. */
+    public boolean isSettled() {
+        return steps.isEmpty();
     }
 
-    /**
-     * Claims what the record held: {@code granted} runs if nobody did before, once in the whole
-     * cluster.
-     */
-    public void claim(OwnerRecord without, Runnable granted) {
-        add(new Step(without, granted));
+    /** Whether other nodes may have found that will in the record. */
+    public boolean hasTold(Will will) {
+        long seal = written.with(0, will).seal();
+        return seal != 0
+                && (seal == written.seal() || seal == sealUnderWay() || forfeited.contains(seal));
+    }
+
+    private long sealUnderWay() {
+        OwnerRecord next = steps.isEmpty() ? null : steps.element().record();
+        return next == null ? 0 : next.seal();
+    }
+
+    /** The session is like this now. */
+    public void record(long expiry, @Nullable Will will) {
+        OwnerRecord wanted = written.with(expiry, will);
+        if (steps.size() > 1 && steps.getLast().publish() == null) {
+            steps.removeLast();
+        }
+        OwnerRecord latest = steps.isEmpty() ? written : steps.getLast().record();
+        if (latest != null && !wanted.toString().equals(latest.toString())) {
+            add(new Step(wanted, 0, null));
+        }
+    }
+
+    /** A will is due: {@code publish} runs on the shard, unless it has fallen to another node. */
+    public void claim(long expiry, Will will, Runnable publish) {
+        long seal = written.with(expiry, will).seal();
+        owners.bequests().add(seal);
+        add(new Step(written.with(expiry, null), seal, publish));
     }
 
     /** The session is over. */
     public void release() {
-        add(new Step(null, null));
+        add(new Step(null, 0, null));
     }
 
     private void add(Step step) {
-        latest = String.valueOf(step.record());
+        if (lost) {
+            settle(step);
+            return;
+        }
         steps.add(step);
-        next();
+        if (steps.size() == 1) {
+            owners.changeBegins();
+            write();
+        }
     }
 
-    private void next() {
-        Step step = steps.peek();
-        if (busy || step == null) {
-            return;
-        }
-        if (lost) {
-            steps.clear();
-            return;
-        }
-        busy = true;
+    private void write() {
         owners.change(
                 clientId,
-                step.record(),
+                steps.element().record(),
                 epoch,
                 new Owners.Changed() {
                     @Override
                     public void changed(long made) {
-                        shard.accept(() -> Ownership.this.changed(made));
+                        loop.execute(
+                                () -> {
+                                    done(made);
+                                    next();
+                                });
                     }
 
                     @Override
-                    public void conflicted(@Nullable Entry present) {
-                        shard.accept(() -> Ownership.this.conflicted(present));
+                    public void conflicted(@Nullable OwnerRecord present, long revision) {
+                        loop.execute(() -> Ownership.this.conflicted(present, revision));
                     }
 
                     @Override
                     public void failed(String reason) {
-                        shard.accept(() -> later.schedule(RETRY, Ownership.this::retry));
+                        loop.execute(Ownership.this::retry);
                     }
                 });
     }
 
-    private void changed(long made) {
-        Step step = steps.remove();
-        busy = false;
+    private void retry() {
+        if (inDoubt) {
+            loop.schedule(RETRY, this::write);
+        } else {
+            inDoubt = true;
+            write();
+        }
+    }
+
+    private void next() {
+        if (steps.isEmpty()) {
+            owners.changeEnds();
+        } else {
+            write();
+        }
+    }
+
+    private void done(long made) {
+        Step step = steps.element();
+        OwnerRecord record = step.record();
         inDoubt = false;
         epoch = made;
-        if (step.done() != null) {
-            step.done().run();
+        lost = record == null;
+        written = record == null ? written.with(0, null) : record;
+        if (written.will() != null) {
+            forfeited.clear();
         }
-        next();
+        settle(step);
+        steps.remove();
     }
 
-    /** Somebody else wrote the record: what was to be done with it is theirs. */
-    private void conflicted(@Nullable Entry present) {
-        OwnerRecord wanted = steps.element().record();
-        String value = present == null ? null : present.value();
-        if (inDoubt && Objects.equals(value, wanted == null ? null : wanted.toString())) {
-            // It was this node's own write, whose answer did not come.
-            changed(present == null ? epoch : present.revision());
+    private void settle(Step step) {
+        Runnable publish = step.publish();
+        if (publish != null && !forfeited.remove(Long.valueOf(step.seal()))) {
+            owners.bequests().take(step.seal());
+            publish.run();
+        }
+    }
+
+    private void conflicted(@Nullable OwnerRecord present, long revision) {
+        long own = present == null ? 0 : present.lastWriteOf(written.serial(), revision);
+        if (own > epoch) {
+            // This node's own write, whose answer did not come.
+            done(own);
+            next();
             return;
         }
-        busy = false;
-        lost = true;
-        steps.clear();
+        forfeit(written.seal());
+        if (inDoubt && own == 0) {
+            forfeit(sealUnderWay());
+            forfeited.forEach(_ -> loop.doubtWill());
+        }
+        inDoubt = false;
+        written = written.with(written.expiry(), null);
+        if (present != null && present.serial() == written.serial()) {
+            // This node was taken for dead: the will is gone, the session is not.
+            epoch = revision;
+        } else {
+            lost = true;
+            while (!steps.isEmpty()) {
+                settle(steps.remove());
+            }
+        }
+        next();
     }
 
-    private void retry() {
-        busy = false;
-        inDoubt = true;
-        next();
+    private void forfeit(long seal) {
+        if (seal != 0) {
+            forfeited.add(seal);
+        }
     }
 }

@@ -45,11 +45,17 @@ public enum Counter {
     CLUSTER_REFUSED("cluster_refused", "Group messages that other nodes answered gone or busy"),
     CLUSTER_UNCERTAIN(
             "cluster_uncertain",
-            "Group messages without answer: QoS 1 was given to another member and may be doubled"),
+            "Messages of which nobody knew whether another node had them: QoS 1 may be doubled"),
     CLUSTER_LANES_UNHEARD(
             "cluster_lanes_unheard",
             "Times that the lanes of a key_shared group began before all nodes had said which keys"
                     + " their members hold"),
+    CLUSTER_MOVES_UNHEARD(
+            "cluster_moves_unheard",
+            "Sessions that left this node before all nodes had said that they know where to"),
+    CLUSTER_WILLS_UNCERTAIN(
+            "cluster_wills_uncertain",
+            "Wills left unpublished because nobody could tell whether another node had them"),
     CLUSTER_ACKS_LATE(
             "cluster_acks_late", "Acknowledgements that left before other nodes had answered"),
     CLUSTER_SUBACKS_LATE(

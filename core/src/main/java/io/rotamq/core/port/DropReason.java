@@ -42,9 +42,7 @@ public enum DropReason {
     STORAGE,
     /** A retained message was not stored because the store is full. */
     RETAINED_FULL,
-    /**
-     * A QoS 2 message of a group that a node may have had when it was lost: nobody else gets it.
-     */
+    /** Another node may have had it when it was lost, and it must not come twice. */
     UNCERTAIN,
     /** For plain subscribers of another node that was lost, or could not be reached for long. */
     PEER_LOST;

@@ -35,6 +35,7 @@ public final class Announcements implements Announcer {
     private final AtomicLong writes = new AtomicLong();
     private boolean begun;
     private long nextRetry;
+    private long latest;
 
     public Announcements(String node, Registry registry) {
         this.node = node;
@@ -46,6 +47,11 @@ public final class Announcements implements Announcer {
         begun = true;
         want(fact(new Keys.OfNode(node)), record.toString());
         rewrite();
+    }
+
+    /** Of the latest fact that the registry is known to hold. */
+    public synchronized long revision() {
+        return latest;
     }
 
     /** Writes that were handed to the registry, for operators. */
@@ -76,6 +82,11 @@ public final class Announcements implements Announcer {
             return;
         }
         Fact fact = fact(key(member));
+        Member known = fact.member;
+        if (known != null && known.place() > member.place()) {
+            // Of a session that is leaving, while its client is back already.
+            return;
+        }
         fact.member = member;
         want(fact, record(member).toString());
     }
@@ -168,6 +179,9 @@ public final class Announcements implements Announcer {
             fact.underWay = false;
             fact.held = true;
             fact.revision = revision;
+            if (fact.value != null) {
+                latest = Math.max(latest, revision);
+            }
             reached = fact.takeWaiting();
             forget(fact);
         }
@@ -198,6 +212,7 @@ public final class Announcements implements Announcer {
 
     /** All that was leased is gone. */
     public synchronized void leaseLost() {
+        latest = 0;
         for (Fact fact : List.copyOf(facts.values())) {
             if (fact.value == null) {
                 fact.held = true;

@@ -7,6 +7,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.ReplayRecord;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.session.SendQueue.Waiting;
@@ -33,6 +34,7 @@ final class Diary {
     private long lastSent;
 
     private boolean sparing;
+    private Custody custody = Custody.HERE;
 
     /** Whether replays of retained messages were ever written down. */
     private boolean replaying;
@@ -58,7 +60,12 @@ final class Diary {
 
     /** How the session is now, its will included. */
     void session(long expiry, long away, @Nullable Will will) {
-        new SessionRecord(id, clientId, expiry, away, will).put(journal.record());
+        new SessionRecord(id, clientId, expiry, away, will, custody).put(journal.record());
+    }
+
+    /** What its records say from now on. */
+    void custody(Custody now) {
+        custody = now;
     }
 
     void subscribed(Subscription subscription) {

@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.Keep;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.Outbound.Stage;
 import io.rotamq.core.session.SendQueue.Waiting;
@@ -27,6 +28,9 @@ final class Leftovers {
     private final SessionPort port;
     private final Inflight inflight;
     private final SendQueue queue;
+
+    /** What waited when another node was sent all; null unless that node may have it. */
+    private @Nullable Set<Waiting> packed;
 
     Leftovers(Session session, SessionPort port, Inflight inflight, SendQueue queue) {
         this.session = session;
@@ -63,6 +67,9 @@ final class Leftovers {
 
     /** What was kept for a member whose client is away goes to its group after all. */
     void reconsider(Member member) {
+        if (packed != null) {
+            return;
+        }
         Returns returns = new Returns(port);
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             if (o.member == member && o.qos == 1 && o.offer == null) {
@@ -90,20 +97,75 @@ final class Leftovers {
         returns.send();
     }
 
-    /** What groups gave behind this one goes back to them. */
-    void returnBehind(@Nullable Waiting mark) {
-        Set<Waiting> behind = Collections.newSetFromMap(new IdentityHashMap<>());
-        queue.forEachBehind(mark, behind::add);
-        Returns returns = new Returns(port);
-        for (Waiting waiting : queue.removeAll(w -> w.member() != null && behind.contains(w))) {
-            returns.add(Objects.requireNonNull(waiting.member()), pending(waiting));
+    /** Another node is sent all that there is now. */
+    void packed() {
+        packed = Collections.newSetFromMap(new IdentityHashMap<>());
+        queue.forEach(packed::add);
+    }
+
+    /** It did not take it, and the session goes on here. */
+    void unpacked() {
+        packed = null;
+    }
+
+    private boolean isPacked(Waiting waiting) {
+        return packed != null && packed.contains(waiting);
+    }
+
+    /** That node has it: nothing of it is given back, and nothing is lost. */
+    void forgetPacked() {
+        for (Outbound o = inflight.first(); o != null; o = o.next) {
+            forget(o.hold, o.keep);
         }
+        inflight.clear();
+        queue.removeAll(this::isPacked).forEach(each -> forget(each.hold(), each.keep()));
+        packed = null;
+    }
+
+    /**
+     * Nobody knows whether that node has it: QoS 1 of groups is left to go back to them, and may
+     * come twice; nobody gets the rest from here [MQTT-4.8.2-5].
+     */
+    void doubtPacked() {
+        for (Outbound o = inflight.first(); o != null; o = o.next) {
+            if (o.member != null && o.qos == 1) {
+                port.meter().count(Counter.CLUSTER_UNCERTAIN);
+            }
+        }
+        for (Waiting waiting : queue.removeAll(this::isPacked)) {
+            Member member = waiting.member();
+            if (member == null) {
+                port.meter().drop(DropReason.UNCERTAIN);
+                letGo(waiting.keep());
+            } else if (waiting.qos() == 2) {
+                member.group().drop(DropReason.UNCERTAIN, port.meter());
+                over(waiting.hold(), waiting.keep());
+            } else {
+                port.meter().count(Counter.CLUSTER_UNCERTAIN);
+                queue.restore(waiting);
+            }
+        }
+        packed = null;
+    }
+
+    /** Plain messages that wait go to the node that owns the session now. */
+    void surrender(Packing packing) {
+        for (Waiting waiting : queue.removeAll(w -> w.member() == null)) {
+            packing.waiting(waiting);
+            port.drop(waiting.keep());
+        }
+    }
+
+    /** What groups gave it after it was packed goes back to them. */
+    void returnShares() {
+        Returns returns = new Returns(port);
+        returnQueued(_ -> true, returns);
         returns.send();
     }
 
     /** A delivery goes on at another node. */
-    void forget(@Nullable Hold hold, @Nullable Keep keep) {
-        letGo(keep);
+    private void forget(@Nullable Hold hold, @Nullable Keep keep) {
+        port.drop(keep);
         if (hold != null) {
             port.depart(hold);
         }
@@ -175,22 +237,21 @@ final class Leftovers {
     private void end(Outbound outbound, Returns returns) {
         Member member = outbound.member;
         if (outbound.stage == Stage.RELEASED) {
-            over(outbound);
+            over(outbound.hold, outbound.keep);
         } else if (member == null) {
             port.meter().drop(DropReason.SESSION_ENDED);
             letGo(outbound.keep);
         } else if (outbound.qos == 2) {
             // [MQTT-4.8.2-5]: it may have reached the client.
             member.group().drop(DropReason.QOS2_SESSION_ENDED, port.meter());
-            over(outbound);
+            over(outbound.hold, outbound.keep);
         } else if (outbound.offer == null) {
             returns.add(member, pending(outbound.message, outbound.hold, outbound.keep));
         }
     }
 
-    private void over(Outbound outbound) {
-        letGo(outbound.keep);
-        Hold hold = outbound.hold;
+    private void over(@Nullable Hold hold, @Nullable Keep keep) {
+        letGo(keep);
         if (hold != null) {
             port.over(hold);
         }

@@ -42,9 +42,6 @@ final class Outbox {
     private final SendQueue queue;
     private final Leftovers leftovers;
 
-    /** The last that waited when another node was sent all; null if nothing did. */
-    private @Nullable Waiting packed;
-
     /** Of connections that are gone, while messages chosen for them are under way. */
     private final List<Fence> fences = new ArrayList<>(0);
 
@@ -132,7 +129,7 @@ final class Outbox {
         } else if (to != null && !isWaiting() && window().claim() >= 0) {
             wire.send(to, owed(message, grant), false);
             pump();
-        } else if (to != null || session.isPersistent()) {
+        } else if (to != null || session.isPersistent() || session.expiryInterval() > 0) {
             await(owed(message, grant));
         } else {
             port.meter().drop(DropReason.OFFLINE);
@@ -422,39 +419,23 @@ final class Outbox {
     void pack(Packing packing) {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             Offer offer = o.offer;
+            o.offer = null;
             if (offer == null || offer.reclaim()) {
-                o.offer = null;
                 packing.inFlight(o);
+            } else {
+                removeTaken(o);
+            }
+            if (offer != null && o.member != null) {
+                port.wantsWork(o.member.group());
             }
         }
         queue.forEach(packing::waiting);
-        packed = queue.last();
+        leftovers.packed();
     }
 
-    /** What came for the client since it was packed: plain messages follow, the group's go back. */
-    void packRest(Packing packing) {
-        leftovers.returnBehind(packed);
-        queue.forEachBehind(packed, packing::waiting);
-    }
-
-    /** Plain messages that wait go to the node that owns the session now. */
-    void surrender(Packing packing) {
-        for (Waiting waiting : queue.removeAll(w -> w.member() == null)) {
-            packing.waiting(waiting);
-            leftovers.forget(waiting.hold(), waiting.keep());
-        }
-    }
-
-    /** Another node has all that was packed: nothing is given back and nothing is lost. */
-    void forget() {
-        for (Outbound o = inflight.first(); o != null; o = o.next) {
-            leftovers.forget(o.hold, o.keep);
-        }
-        inflight.clear();
-        for (Waiting waiting : queue.removeAll(w -> true)) {
-            leftovers.forget(waiting.hold(), waiting.keep());
-        }
-        replays.clear();
+    /** What becomes of deliveries that the session does not finish here. */
+    Leftovers leftovers() {
+        return leftovers;
     }
 
     /** What puts deliveries here that were stored or packed. */

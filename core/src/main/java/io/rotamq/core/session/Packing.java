@@ -6,6 +6,7 @@ import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.session.SendQueue.Waiting;
@@ -13,10 +14,8 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes down a session that is to go on at another node. */
@@ -27,7 +26,7 @@ final class Packing {
     private final List<InboundRecord> inbound = new ArrayList<>();
     private final IdentityHashMap<Message, Long> numbers = new IdentityHashMap<>();
     private final List<MessageRecord> messages = new ArrayList<>();
-    private final Map<Long, Long> identities = new HashMap<>();
+
     private final List<DeliveryRecord> deliveries = new ArrayList<>();
 
     Packing(String clientId, Clock clock) {
@@ -90,22 +89,22 @@ final class Packing {
         long number = numbers.size() + 1L;
         numbers.put(message, number);
         Content content = message.content(clock);
-        messages.add(new MessageRecord(number, content));
-        identities.put(number, message.identity());
+        messages.add(new MessageRecord(number, content, message.identity()));
         return number;
     }
 
-    /** A message that was dealt with, and may come again on another way. */
-    void seen(long identity) {
-        identities.put(-1L - identities.size(), identity);
+    Luggage session(long expiry, long away, @Nullable Will will, Luggage.Past past) {
+        return done(new SessionRecord(Luggage.SESSION, clientId, expiry, away, will), past);
     }
 
-    boolean isEmpty() {
-        return deliveries.isEmpty();
+    /** Messages alone, of a session in that custody. */
+    Luggage rest(Custody custody) {
+        return done(
+                new SessionRecord(Luggage.SESSION, clientId, 0, 0, null, custody),
+                Luggage.Past.NONE);
     }
 
-    Luggage done(long expiry, long away, @Nullable Will will) {
-        SessionRecord session = new SessionRecord(Luggage.SESSION, clientId, expiry, away, will);
-        return new Luggage(session, subscriptions, inbound, messages, deliveries, identities);
+    private Luggage done(SessionRecord session, Luggage.Past past) {
+        return new Luggage(session, subscriptions, inbound, messages, deliveries, past);
     }
 }

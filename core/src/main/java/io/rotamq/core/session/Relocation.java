@@ -1,17 +1,23 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.Meter;
+import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Relocation {
     private final Session session;
+    private final SessionPort port;
     private final SubscriptionBook subscriptions;
     private final Outbox outbox;
     private final LongSupplier generations;
@@ -30,11 +37,13 @@ public final class Relocation {
      */
     Relocation(
             Session session,
+            SessionPort port,
             SubscriptionBook subscriptions,
             Outbox outbox,
             LongSupplier generations) {
         this.generations = generations;
         this.session = session;
+        this.port = port;
         this.subscriptions = subscriptions;
         this.outbox = outbox;
     }
@@ -45,51 +54,66 @@ public final class Relocation {
      *
      * @param away since when
      * @param will that is still to be published
+     * @param horizon of each series of messages, the last that this node has had
      */
-    public Luggage pack(Clock clock, long away, @Nullable Will will) {
+    public Luggage pack(Clock clock, long away, @Nullable Will will, List<Long> horizon) {
         Packing packing = new Packing(session.clientId(), clock);
         subscriptions.values().forEach(packing::subscription);
         session.inbound().all().forEach(packing::inbound);
         outbox.pack(packing);
-        session.recent().forEach(packing::seen);
-        return packing.done(session.expiryInterval(), away, will);
+        Meeting known = session.meeting == null ? new Meeting(port.now()) : session.meeting;
+        return packing.session(session.expiryInterval(), away, will, known.past(horizon));
     }
 
-    /**
-     * What came for the client since the session was packed, for the node that has it now; what
-     * groups gave since goes back to them. Null if there is nothing.
-     */
-    public @Nullable Luggage packRest(Clock clock) {
-        Packing packing = new Packing(session.clientId(), clock);
+    /** Whether another node may have all that it holds now; its next record says so. */
+    public void custody(Custody custody) {
+        Diary diary = session.diary();
+        if (diary != null) {
+            diary.custody(custody);
+        }
+        if (custody == Custody.HERE) {
+            outbox.leftovers().unpacked();
+        }
+    }
+
+    /** The process before this one has sent all that it holds to another node. */
+    public void wasOffered() {
+        custody(Custody.OFFERED);
+        outbox.leftovers().packed();
+    }
+
+    /** The other node has what was packed; what groups gave since goes back to them. */
+    public void taken() {
+        outbox.leftovers().forgetPacked();
         session.keepsNoTurn();
-        outbox.packRest(packing);
-        return packing.isEmpty() ? null : packing.done(0, 0, null);
+        outbox.leftovers().returnShares();
     }
 
-    /**
-     * Another node owns the session and went on without it: plain messages that wait are the
-     * client's, and follow. Null if there are none.
-     */
-    public @Nullable Luggage surrender(Clock clock) {
+    /** Nobody knows whether another node has what was packed, if anything was. */
+    public void doubt() {
+        outbox.leftovers().doubtPacked();
+    }
+
+    /** Takes out the plain messages that wait, for the node that owns the client's session now. */
+    public Luggage packRest(Clock clock, Custody custody) {
         Packing packing = new Packing(session.clientId(), clock);
-        outbox.surrender(packing);
-        return packing.isEmpty() ? null : packing.done(0, 0, null);
+        outbox.leftovers().surrender(packing);
+        return packing.rest(custody);
     }
 
-    /** The session goes on at another node: nothing is given back, and nothing is lost. */
+    /** The session goes on at another node, and nothing comes for it here any more. */
     public void depart() {
-        outbox.forget();
         session.leaveNode();
     }
 
     /**
      * Goes on with a session that another node packed; this one is new, and has its expiry.
      *
-     * @param messages those that the deliveries refer to, by their numbers there
+     * @param arrivals orders messages on this shard
      */
-    public void unpack(Luggage luggage, Map<Long, Message> messages) {
-        session.meets(true);
-        meets(luggage);
+    public void unpack(Luggage luggage, Clock clock, LongSupplier arrivals) {
+        Map<Long, Message> messages = messages(luggage, clock, arrivals);
+        meeting().resume(luggage.past());
         for (SubscriptionRecord record : luggage.subscriptions()) {
             subscriptions.restore(record, generations.getAsLong());
             Subscription made = subscriptions.get(record.filter());
@@ -107,49 +131,76 @@ public final class Relocation {
             Message message = messages.get(record.message());
             if (message != null) {
                 restoration.unpack(record, message);
+                if (record.group().isEmpty()) {
+                    meeting().admits(message);
+                }
             }
         }
         outbox.watch();
     }
 
-    /** What came for plain subscriptions; a message that a group gave may come to those as well. */
-    private void meets(Luggage luggage) {
-        Map<Long, Long> identities = luggage.identities();
-        identities.forEach(
-                (number, identity) -> {
-                    if (number < 0) {
-                        session.isNewTo(identity);
-                    }
-                });
+    /**
+     * By the number that each had there, in order of arrival there, so that groups which get them
+     * back keep that order.
+     */
+    private static Map<Long, Message> messages(
+            Luggage luggage, Clock clock, LongSupplier arrivals) {
+        Map<Long, Message> messages = new HashMap<>();
+        Map<String, Publisher> publishers = new HashMap<>();
+        for (MessageRecord record : luggage.messages()) {
+            Content there = record.content();
+            Content here =
+                    new Content(
+                            there.publish(),
+                            there.publisher(),
+                            arrivals.getAsLong(),
+                            there.arrived(),
+                            there.deadline());
+            Publisher publisher = publishers.computeIfAbsent(here.publisher(), Publisher::new);
+            messages.put(
+                    record.id(),
+                    Message.restored(here, here.publish(), publisher, record.identity(), clock));
+        }
+        return messages;
+    }
+
+    /**
+     * What came for the client at a node where it was. What came here too is not delivered twice,
+     * and what no subscription matches any more is counted.
+     */
+    public void unpackRest(Luggage luggage, Clock clock, LongSupplier arrivals) {
+        Map<Long, Message> messages = messages(luggage, clock, arrivals);
+        boolean following = luggage.session().custody() == Custody.GIVEN;
+        Meeting meeting = session.meeting;
+        if (meeting != null) {
+            meeting.heard(port.now());
+        }
         for (DeliveryRecord record : luggage.deliveries()) {
-            Long identity = record.group().isEmpty() ? identities.get(record.message()) : null;
-            if (identity != null) {
-                session.isNewTo(identity);
+            Message message = messages.get(record.message());
+            if (message == null) {
+                continue;
+            }
+            if (!matches(message)) {
+                port.meter().drop(DropReason.SESSION_ENDED);
+            } else if (meeting == null || meeting.admits(message)) {
+                boolean sure = meeting != null && meeting.isSureOf(message, following, port.now());
+                deliver(message, Restoration.grant(record.terms()), sure);
             }
         }
     }
 
     /**
-     * What came for the client at the node that packed the session, after it did. What came here
-     * too is not delivered twice, and what no subscription matches any more is counted.
+     * @param sure that the session has not had the message
      */
-    public void unpackRest(Luggage luggage, Map<Long, Message> messages, Meter meter) {
-        for (DeliveryRecord record : luggage.deliveries()) {
-            Message message = messages.get(record.message());
-            if (message == null || !isNew(luggage, record)) {
-                continue;
-            }
-            if (matches(message)) {
-                outbox.plain(message, Restoration.grant(record.terms()));
-            } else {
-                meter.drop(DropReason.SESSION_ENDED);
-            }
+    private void deliver(Message message, Grant grant, boolean sure) {
+        if (!sure && grant.qosOf(message) == 2) {
+            port.meter().drop(DropReason.UNCERTAIN);
+            return;
         }
-    }
-
-    private boolean isNew(Luggage luggage, DeliveryRecord record) {
-        Long identity = luggage.identities().get(record.message());
-        return identity == null || session.isNewTo(identity);
+        if (!sure) {
+            port.meter().count(Counter.CLUSTER_UNCERTAIN);
+        }
+        outbox.plain(message, grant);
     }
 
     private boolean matches(Message message) {
@@ -161,40 +212,18 @@ public final class Relocation {
     }
 
     /** Its messages may come to another node as well, which sends them on. */
-    public void meets() {
-        session.meets(true);
+    public Meeting meeting() {
+        if (session.meeting == null) {
+            session.meeting = new Meeting(port.now());
+        }
+        return session.meeting;
     }
 
     /**
      * The session begins anew on the same shard; what is still on its way to the one before may
-     * match its subscriptions as well. False if nothing is.
+     * match its subscriptions as well.
      */
-    public boolean follows(Session before) {
-        return session.meetsAs(before);
-    }
-
-    /** From now on its messages come to this node alone. */
-    public void settled() {
-        session.meets(false);
-    }
-
-    /**
-     * The time after a session came from another node: some nodes still send its messages there,
-     * some here, some to both. What both got is delivered once. Owned by the session's shard.
-     */
-    static final class Meeting {
-        /** More than that are not remembered: then a message may come twice. */
-        private static final int REMEMBERED = 100_000;
-
-        private final Set<Long> seen = new HashSet<>();
-
-        Set<Long> seen() {
-            return seen;
-        }
-
-        /** Whether a message was not there before. */
-        boolean isNew(long identity) {
-            return seen.size() >= REMEMBERED || seen.add(identity);
-        }
+    public void follows(Session before) {
+        session.meeting = before.meeting;
     }
 }

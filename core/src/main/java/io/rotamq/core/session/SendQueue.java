@@ -12,7 +12,6 @@ import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -157,24 +156,6 @@ final class SendQueue {
 
     void forEach(Consumer<Waiting> sink) {
         queue.forEach(sink);
-    }
-
-    @Nullable Waiting last() {
-        return queue.peekLast();
-    }
-
-    /** Those behind this one; all if it is not there any more. */
-    @SuppressWarnings("ReferenceEquality") // the very entry
-    void forEachBehind(@Nullable Waiting mark, Consumer<Waiting> sink) {
-        List<Waiting> behind = new ArrayList<>();
-        for (Iterator<Waiting> newest = queue.descendingIterator(); newest.hasNext(); ) {
-            Waiting next = newest.next();
-            if (next == mark) {
-                break;
-            }
-            behind.add(next);
-        }
-        behind.reversed().forEach(sink);
     }
 
     @Nullable Waiting poll() {

@@ -3,9 +3,9 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.index.Replay;
+import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.session.Relocation.Meeting;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
@@ -25,7 +25,6 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,8 +65,8 @@ public final class Session implements Recipient {
 
     private boolean ended;
 
-    /** Set while messages may come from two nodes. */
-    private @Nullable Meeting meeting;
+    /** Null unless its client came from another node; set by {@link Relocation}. */
+    @Nullable Meeting meeting;
 
     public Session(
             String clientId,
@@ -289,36 +288,16 @@ public final class Session implements Recipient {
 
     /** A message for its plain subscriptions. */
     void deliver(Message message, Grant grant) {
-        if (isNewTo(message.identity())) {
+        if (meeting == null || meeting.admitsDirect(message)) {
             outbox.plain(message, grant);
         }
     }
 
-    /** For a while its messages may come from two nodes; not if each subscription has its copy. */
-    void meets(boolean begins) {
-        boolean may = begins && port.settings().protocol().mergeOverlaps();
-        meeting = !may ? null : meeting == null ? new Meeting() : meeting;
-    }
-
-    /** Another session of the client begins here, and what was on its way to this one may come. */
-    boolean meetsAs(Session before) {
-        meeting = before.meeting;
-        return meeting != null;
-    }
-
-    /** It leaves: what its groups get back is not for it. */
+    /** It has left: groups keep nothing for it any more. */
     void keepsNoTurn() {
         persistent = false;
-    }
-
-    /** Messages that came lately, if they may come again on another way. */
-    Set<Long> recent() {
-        return meeting == null ? Set.of() : meeting.seen();
-    }
-
-    /** Whether a message that came through another node did not come here by itself. */
-    boolean isNewTo(long identity) {
-        return meeting == null || identity == 0 || meeting.isNew(identity);
+        memberships.refresh();
+        memberships.ask();
     }
 
     /** A message that a group chose this member for. */
@@ -420,12 +399,13 @@ public final class Session implements Recipient {
 
     /** How it goes on at another node, and how one of another node goes on here. */
     public Relocation relocation() {
-        return new Relocation(this, subscriptions, outbox, routes::nextGeneration);
+        return new Relocation(this, port, subscriptions, outbox, routes::nextGeneration);
     }
 
     /** It goes on at another node: nothing of it stays. */
     void leaveNode() {
         ended = true;
+        outbox.end();
         subscriptions.end();
         if (diary != null) {
             port.durableEnds();

@@ -65,7 +65,8 @@ public final class Archive {
     /** Writes the message down. */
     public void put(Message message, Stored stored) {
         stored.written();
-        new MessageRecord(stored.id(), message.content(clock)).put(journal.record());
+        new MessageRecord(stored.id(), message.content(clock), message.identity())
+                .put(journal.record());
     }
 
     /** A group is owed the message, and no durable session has it. */

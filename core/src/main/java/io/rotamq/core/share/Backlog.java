@@ -43,6 +43,9 @@ final class Backlog {
     private Regime regime;
     private long nextLine;
 
+    /** Deliveries with a hold that came from other nodes. */
+    long adopted;
+
     Backlog(Regime regime) {
         this.regime = regime;
     }
@@ -183,8 +186,13 @@ final class Backlog {
         line.hold(hold);
         add(held, 1);
         link(line);
-        if (hold.identity() != 0) {
-            byIdentity.put(hold.identity(), hold);
+        Hold twin = hold.identity() == 0 ? null : byIdentity.put(hold.identity(), hold);
+        if (twin != null && (twin.away || hold.away)) {
+            // A node has told of a delivery that is known here as well: its end is told only once.
+            Hold needless = twin.away ? twin : hold;
+            byIdentity.put(hold.identity(), twin.away ? hold : twin);
+            needless.over();
+            release(needless);
         }
     }
 
@@ -216,9 +224,9 @@ final class Backlog {
         return messages;
     }
 
-    /** Whether something waits that arrived by then. */
+    /** Whether something waits that arrived before that. */
     boolean hasOlder(long arrival) {
-        return lines.values().stream().anyMatch(line -> line.oldest() <= arrival);
+        return lines.values().stream().anyMatch(line -> line.oldest() < arrival);
     }
 
     /** A delivery is over, or comes back; the line that it held, if the strategy has such. */

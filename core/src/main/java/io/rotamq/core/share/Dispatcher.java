@@ -52,7 +52,7 @@ public final class Dispatcher {
      */
     public @Nullable Brake publish(Group group, Message message, @Nullable Keep keep) {
         Regime regime = group.regime();
-        if (regime.isKeyed() || group.waits(message.qos()) || group.isReturning()) {
+        if (regime.hasLanes() || group.waits(message.qos()) || group.isReturning()) {
             return backlog(group, regime, message, keep);
         }
         Member member = choose(group, regime, message, null);
@@ -151,7 +151,7 @@ public final class Dispatcher {
 
     private @Nullable Brake backlog(
             Group group, Regime regime, Message message, @Nullable Keep keep) {
-        if (regime.isKeyed() && group.pending(message.qos()) == 0) {
+        if (regime.hasLanes() && group.pending(message.qos()) == 0) {
             // It only passes by the owner, as a rule; a publisher is refused if others wait.
             memory.charge(Pending.cost(message));
         } else if (!memory.reserve(Pending.cost(message))) {
@@ -159,7 +159,7 @@ public final class Dispatcher {
             port.drop(keep);
             return null;
         }
-        if (!regime.isKeyed()) {
+        if (!regime.hasLanes()) {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
         group.rises(message);

@@ -3,6 +3,7 @@ package io.rotamq.core.share;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.strategy.Elsewhere;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
@@ -177,6 +178,11 @@ public final class Group {
         }
     }
 
+    /** The node is being stopped: all that waits goes to the backlog of another one. */
+    public synchronized void evacuateTo(Member backlogElsewhere) {
+        follow(new Regime(regime.settings(), new Elsewhere(backlogElsewhere), backlogElsewhere));
+    }
+
     private void follow(Regime next) {
         Regime before = regime;
         boolean same = next.choosesLike(before);
@@ -256,6 +262,12 @@ public final class Group {
     void falls(Message message) {
         (message.qos() == 0 ? pendingAtMostOnce : pending).decrementAndGet();
         pendingBytes.addAndGet(-message.size());
+    }
+
+    /** Whether its backlog takes a message without dropping another. */
+    public boolean hasRoomFor(Message message) {
+        return !isFull()
+                && pendingBytes.get() + message.size() <= settings().backlog().maximumBytes();
     }
 
     boolean isFull() {

@@ -7,7 +7,6 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.Placement.Outcome;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Roster;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,7 +65,7 @@ public final class GroupOwner {
             backlog.add(line, pending);
             placement.hang(group, line, outcome);
         }
-        if (backlog.regime().isKeyed()) {
+        if (backlog.regime().hasLanes()) {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
         bound(group, line);
@@ -216,24 +215,9 @@ public final class GroupOwner {
         }
     }
 
-    /** Whether something waits here of groups that have members who are there. */
-    public boolean owes() {
-        return waiting.stream().anyMatch(group -> !group.backlog.isEmpty() && isPresent(group));
-    }
-
-    private static boolean isPresent(Group group) {
-        Roster roster = group.roster();
-        for (int i = 0; i < roster.size(); i++) {
-            if (Member.of(roster.member(i)).recipient().isOnline()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Groups of this shard that hold messages. */
-    public int waiting() {
-        return waiting.size();
+    public List<Group> waiting() {
+        return List.copyOf(waiting);
     }
 
     /** The backlog, laid by the rules of this moment. */

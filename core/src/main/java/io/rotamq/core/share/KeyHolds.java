@@ -24,9 +24,6 @@ public final class KeyHolds {
 
     /** A delivery to a session of this node begins that the lanes here did not give out. */
     public void adopt(Hold hold) {
-        if (hold.isOver()) {
-            return;
-        }
         Backlog backlog = hold.group().backlog;
         Hold before = backlog.find(hold.identity());
         if (before != null) {
@@ -35,6 +32,20 @@ public final class KeyHolds {
             backlog.release(before);
         }
         backlog.lay(hold);
+        backlog.adopted++;
+    }
+
+    /** How many were {@linkplain #adopt adopted} so far. */
+    public long adopted(Group group) {
+        return group.backlog.adopted;
+    }
+
+    /**
+     * The lanes on another node have the message back, and need not be told that its delivery is
+     * over.
+     */
+    public void surrender(Hold hold) {
+        hold.away = true;
     }
 
     /** A delivery goes on at another node, with its session: that node says when it is over. */
@@ -43,6 +54,10 @@ public final class KeyHolds {
             return;
         }
         Backlog backlog = hold.group().backlog;
+        if (hold.back != null) {
+            // It was offered to the group, and taken back when the session was packed.
+            backlog.resumed(hold.back);
+        }
         if (backlog.find(hold.identity()) == hold) {
             hold.away = true;
         } else {
@@ -59,6 +74,11 @@ public final class KeyHolds {
         }
         owner.release(hold);
         return true;
+    }
+
+    /** Whether the delivery of that message holds a key here. */
+    public boolean isHeld(Group group, long identity) {
+        return owner.current(group).find(identity) != null;
     }
 
     /** Deliveries to sessions of this node that hold their keys, in no order. */
@@ -106,7 +126,7 @@ public final class KeyHolds {
         return doubtful;
     }
 
-    /** Whether something waits here that arrived by then. */
+    /** Whether something waits here that arrived before that. */
     public boolean hasOlder(Group group, long arrival) {
         return group.backlog.hasOlder(arrival);
     }

@@ -62,6 +62,19 @@ final class Line implements Claim.Queued {
         return Long.compare(a.message().arrival(), b.message().arrival());
     }
 
+    /**
+     * In a cluster what held its key comes first: it may have come with a session, later than those
+     * behind it.
+     */
+    private static int byTurn(Pending a, Pending b) {
+        int held = Boolean.compare(heldInCluster(b), heldInCluster(a));
+        return held != 0 ? held : byArrival(a, b);
+    }
+
+    private static boolean heldInCluster(Pending pending) {
+        return pending.hold() != null && pending.message().identity() != 0;
+    }
+
     Object key() {
         return key;
     }
@@ -77,7 +90,7 @@ final class Line implements Claim.Queued {
     }
 
     void addReturned(Pending pending) {
-        Queue<Pending> queued = returned == null ? new PriorityQueue<>(2, BY_ARRIVAL) : returned;
+        Queue<Pending> queued = returned == null ? new PriorityQueue<>(2, Line::byTurn) : returned;
         returned = queued;
         queued.add(pending);
     }
@@ -92,9 +105,15 @@ final class Line implements Claim.Queued {
         return first != null || fresh == null ? first : fresh.poll();
     }
 
-    /** When the oldest of all arrived, returned or not; later than all if it is empty. */
+    /**
+     * When the oldest of all arrived, returned or not; before all if it was given out already,
+     * later than all if there is none.
+     */
     long oldest() {
         Pending back = returned == null ? null : returned.peek();
+        if (back != null && back.hold() != null) {
+            return Long.MIN_VALUE;
+        }
         Pending next = fresh == null ? null : fresh.peek();
         return Math.min(
                 back == null ? Long.MAX_VALUE : back.message().arrival(),

@@ -11,7 +11,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ public final class StoredMessages {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private final Clock clock;
-    private final LongUnaryOperator identities;
+    private final LongSupplier identities;
     private final Map<String, Publisher> publishers = new HashMap<>();
     private final Map<TopicName, TopicName> topics = new HashMap<>();
     private long[] numbers = new long[INITIAL];
@@ -33,9 +33,9 @@ public final class StoredMessages {
     private long lastArrival;
 
     /**
-     * @param identities gives the message of a number its identity in the cluster; 0 for none
+     * @param identities for messages that were stored while the node was alone; 0 if it still is
      */
-    public StoredMessages(Clock clock, LongUnaryOperator identities) {
+    public StoredMessages(Clock clock, LongSupplier identities) {
         this.clock = clock;
         this.identities = identities;
     }
@@ -44,7 +44,7 @@ public final class StoredMessages {
         Content content = record.content();
         Publisher publisher = publishers.computeIfAbsent(content.publisher(), Publisher::new);
         Publish publish = shared(content.publish());
-        long identity = identities.applyAsLong(record.id());
+        long identity = record.identity() == 0 ? identities.getAsLong() : record.identity();
         Message message = Message.restored(content, publish, publisher, identity, clock);
         message.store(null, Stored.found(record.id()));
         lastArrival = Math.max(lastArrival, message.arrival());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class SimRegistries {
     private boolean serving = true;
     private long now;
     private long writes;
+    private Consumer<Change> observer = _ -> {};
 
     public SimRegistries(long seed) {
         random = new Random(seed);
@@ -106,6 +108,11 @@ public final class SimRegistries {
         leases.clear();
         revision = 1;
         nodes.forEach(SimRegistry::disconnect);
+    }
+
+    /** Who sees each change at the moment when it is made. */
+    public void observe(Consumer<Change> sink) {
+        observer = sink;
     }
 
     public boolean isServing() {
@@ -217,6 +224,7 @@ public final class SimRegistries {
         if (!changes.isEmpty()) {
             revision++;
             long at = revision;
+            changes.forEach(observer);
             nodes.forEach(node -> node.hear(changes, at));
         }
     }

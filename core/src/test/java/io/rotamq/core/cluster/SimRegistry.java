@@ -164,13 +164,15 @@ public final class SimRegistry implements Registry {
 
     /** The registry gives its lease up. */
     public void expireLease() {
-        all.revoke(lease);
+        if (lease != NO_LEASE) {
+            all.revoke(lease);
+        }
     }
 
     /** An orderly end: what is leased goes at once, what waits has failed. */
     public void close() {
         if (!closed) {
-            all.revoke(lease);
+            expireLease();
             kill();
             answered.values().forEach(each -> each.forEach(request -> request.fail("closed")));
             requests.values().forEach(each -> each.forEach(request -> request.fail("closed")));

@@ -3,6 +3,7 @@ package io.rotamq.core.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
@@ -33,8 +34,8 @@ class RecordsTest {
 
     @Test
     void aMessageIsReadAsItWasWritten() {
-        same(roundTrip(new MessageRecord(BIG, CONTENT)::put, MessageRecord::read).content());
-        assertThat(roundTrip(new MessageRecord(BIG, CONTENT)::put, MessageRecord::read).id())
+        same(roundTrip(new MessageRecord(BIG, CONTENT, 0)::put, MessageRecord::read).content());
+        assertThat(roundTrip(new MessageRecord(BIG, CONTENT, 0)::put, MessageRecord::read).id())
                 .isEqualTo(BIG);
     }
 
@@ -44,7 +45,8 @@ class RecordsTest {
                 new Publish(TopicName.of("t"), new byte[0], 1, false, false, 0, -1, new byte[0]);
         Content read =
                 roundTrip(
-                                new MessageRecord(1, new Content(publish, "", 0, 5, Content.NEVER))
+                                new MessageRecord(
+                                                1, new Content(publish, "", 0, 5, Content.NEVER), 0)
                                         ::put,
                                 MessageRecord::read)
                         .content();
@@ -233,7 +235,7 @@ class RecordsTest {
 
     @Test
     void aRecordCutAnywhereIsCalledDamaged() {
-        Entry entry = entry(new MessageRecord(1, CONTENT)::put);
+        Entry entry = entry(new MessageRecord(1, CONTENT, 0)::put);
         for (int length = 0; length < entry.value().length; length++) {
             byte[] cut = Arrays.copyOf(entry.value(), length);
             assertThatThrownBy(() -> MessageRecord.read(entry.key(), cut))
@@ -288,5 +290,21 @@ class RecordsTest {
                             Kind kind, byte[] array, int from, int f, int to, int t) {}
                 });
         return Objects.requireNonNull(found[0]);
+    }
+
+    @Test
+    void aMessageKeepsItsIdentityInACluster() {
+        assertThat(
+                        roundTrip(new MessageRecord(1, CONTENT, -BIG)::put, MessageRecord::read)
+                                .identity())
+                .isEqualTo(-BIG);
+    }
+
+    @Test
+    void aSessionSaysWhetherItWasSentToAnotherNode() {
+        for (Custody custody : Custody.values()) {
+            SessionRecord record = new SessionRecord(1, "client", 5, 7, null, custody);
+            assertThat(roundTrip(record::put, SessionRecord::read)).isEqualTo(record);
+        }
     }
 }

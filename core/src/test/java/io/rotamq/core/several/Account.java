@@ -27,4 +27,7 @@ interface Account {
 
     /** The broker has got it. */
     default void handled(Wire open, Packet packet) {}
+
+    /** The broker sends a message of a group. */
+    default void given(Wire open, Arrival arrival, String group) {}
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.several;
 
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.several.Plan.Fault;
 
 /** Hears what happens to machines, just before it does. */
@@ -12,4 +13,7 @@ interface Bystander {
 
     /** A process ends, in good order or not. */
     default void ends(Host host) {}
+
+    /** A node sends something to another. */
+    default void sends(String node, Frame frame) {}
 }

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +72,7 @@ final class Device {
     private final Map<Integer, Integer> subscribing = new HashMap<>();
 
     /** Of what it publishes, by packet identifier; what got its PUBREC is null in it. */
-    private final Map<Integer, Message> outgoing = new HashMap<>();
+    private final Map<Integer, Message> outgoing = new LinkedHashMap<>();
 
     private final Set<Integer> released = new HashSet<>();
 
@@ -361,8 +362,11 @@ final class Device {
             return;
         }
         Reception reception = new Reception(this, open.host, generation, group, arrival.qos());
+        reception.crashed = open.isLost();
         ledger.received(number, arrival, reception, before);
-        seen.put(key, reception);
+        if (!arrival.retain()) {
+            seen.put(key, reception);
+        }
         if (arrival.qos() == 2) {
             incoming.put(arrival.packetId(), reception);
         }
@@ -394,7 +398,20 @@ final class Device {
 
     /** The broker has sent CONNACK. */
     void entered(Wire open) {
+        if (ledger.isRough() && !open.host.name.equals(world.owner(id))) {
+            // A node that is cut off serves the session that it has, until it is fenced.
+            abandoned = true;
+            doubtful = true;
+        }
         ledger.entered(open);
+    }
+
+    /** The broker sends a message. */
+    void given(Wire open, Arrival arrival) {
+        String group = group(arrival.ids());
+        if (!group.isEmpty()) {
+            ledger.given(open, arrival, group);
+        }
     }
 
     /** The broker gets a packet. */

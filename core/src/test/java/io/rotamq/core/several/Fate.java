@@ -75,19 +75,15 @@ final class Fate {
         farewell = true;
     }
 
-    boolean isFarewell() {
-        return farewell;
-    }
-
     void open() {
         open = true;
     }
 
     /** The broker gets another CONNECT of its client. */
-    void rivalled(boolean clean, long now) {
+    void rivalled(boolean clean, boolean calm, long now) {
         if (entered < 0) {
             open = true;
-        } else if (!isDue(now)) {
+        } else if (!isDue(now) || (delay > 0 && !(calm && isDue(now - skew - SLACK)))) {
             resumed |= !clean;
             ended |= clean;
         }
@@ -106,7 +102,7 @@ final class Fate {
             open |= resumed;
             delay = isDue(now) ? delay : 0;
         } else if (!isDue(now)) {
-            boolean near = isDue(now + skew);
+            boolean near = isDue(now + skew) || !calm;
             cancelled |= !ended && !near;
             open |= ended || near;
         } else {
@@ -139,7 +135,7 @@ final class Fate {
 
     /** Whether time has to pass until it is known what becomes of it. */
     boolean isRunning(long now) {
-        return gone >= 0 && !farewell && !cancelled && !isDue(now);
+        return gone >= 0 && !farewell && !cancelled && !isDue(now - skew - SLACK);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.rotamq.core.NodeInsight;
 import io.rotamq.core.several.Plan.Fault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What goes wrong between nodes, and how it is mended. */
@@ -123,7 +124,11 @@ final class Faults {
     private void stop(Host host) {
         boolean ready =
                 world.hosts().stream()
-                        .allMatch(each -> each.isWorking() && NodeInsight.seesAll(each.node()));
+                        .allMatch(
+                                each ->
+                                        each.isWorking()
+                                                && NodeInsight.seesAll(
+                                                        each.node(), world.plan.nodes()));
         if (stopping != null || !ready) {
             return;
         }
@@ -166,11 +171,16 @@ final class Faults {
         if (!begins && (done || world.now() > now.deadline())) {
             boolean complete = done;
             world.log(() -> host + " has stopped" + (complete ? "" : ", not all went over"));
-            if (!done) {
+            if (!done || Objects.requireNonNull(host.node().cluster()).isLast()) {
                 // As if it had been killed: what it could not hand over may come again.
+                if (world.plan.isCalm()) {
+                    throw new AssertionError(
+                            host + " has not handed over all, and nothing happened");
+                }
+                ledger.excluded();
                 ledger.killed(host);
             }
-            ledger.stopped(host);
+
             host.exit();
             stopping = null;
         }

@@ -16,6 +16,7 @@ import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store;
 import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -174,11 +175,6 @@ final class Host {
         paused = false;
     }
 
-    /** What it left on its disk is lost. */
-    void loseDisk() {
-        disk = disk == null ? null : new MemoryStore(10);
-    }
-
     int queued() {
         return disk == null ? 0 : disk.queued();
     }
@@ -235,5 +231,23 @@ final class Host {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Entries of sessions and messages on its disk. */
+    int stored() {
+        int[] entries = new int[1];
+        for (Store.Kind kind :
+                List.of(
+                        Store.Kind.SESSION,
+                        Store.Kind.SUBSCRIPTION,
+                        Store.Kind.INBOUND,
+                        Store.Kind.DELIVERY,
+                        Store.Kind.BACKLOG,
+                        Store.Kind.MESSAGE)) {
+            if (disk != null) {
+                disk.forEach(kind, (_, _) -> entries[0]++);
+            }
+        }
+        return entries[0];
     }
 }

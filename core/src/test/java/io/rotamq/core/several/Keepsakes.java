@@ -238,6 +238,10 @@ final class Keepsakes implements Account, Bystander {
                     return "%s has %s of %s, %s has %s"
                             .formatted(host, here, topic, first, known(first, topic));
                 }
+                if (host.node().retained() != first.node().retained()) {
+                    return "%s and %s have different numbers of retained messages"
+                            .formatted(host, first);
+                }
             }
         }
         return null;

@@ -1,12 +1,16 @@
 package io.rotamq.core.several;
 
 import io.rotamq.core.NodeInsight;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.several.Messages.Due;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;
 import io.rotamq.core.several.Wire.Arrival;
+import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
@@ -25,11 +29,16 @@ import org.jspecify.annotations.Nullable;
  * What the broker owes, and what it did. Some rules hold at every moment; others are looked at when
  * all is at rest, for all that was published since that was so last.
  */
-final class Ledger implements Account {
-    /** Reasons for which something may be lost that was acknowledged to its publisher. */
-    private static final Set<DropReason> ACCOUNTING =
-            EnumSet.complementOf(
-                    EnumSet.of(DropReason.OFFLINE, DropReason.SLOW_READER, DropReason.NO_MEMBER));
+final class Ledger implements Account, Bystander {
+    /** Why a group may lose what was acknowledged to its publisher. */
+    private static final Set<DropReason> OF_GROUPS =
+            EnumSet.of(DropReason.GROUP_ENDED, DropReason.QOS2_SESSION_ENDED, DropReason.UNCERTAIN);
+
+    /** Why a plain subscription of a session that lasts may, and only if something went wrong. */
+    private static final Set<DropReason> OF_SESSIONS =
+            EnumSet.of(DropReason.PEER_LOST, DropReason.UNCERTAIN, DropReason.SESSION_ENDED);
+
+    private final KeyOrder keys = new KeyOrder();
 
     final Messages messages = new Messages();
     private final World world;
@@ -45,7 +54,11 @@ final class Ledger implements Account {
     /** Others forgot what a node subscribes to: what they publish meanwhile is not for it. */
     private boolean excluded;
 
-    private long drops;
+    /** A process without a store was killed: nobody can count what it had. */
+    private boolean erased;
+
+    private long groupDrops;
+    private long sessionDrops;
     private long uncertain;
 
     /** Messages that a crash may have taken with it. */
@@ -56,6 +69,7 @@ final class Ledger implements Account {
     Ledger(World world, List<Device> devices) {
         this.world = world;
         this.devices = devices;
+        world.bystanders.add(this);
     }
 
     @Override
@@ -122,13 +136,19 @@ final class Ledger implements Account {
         }
         world.log(() -> reception.device.id + " got " + number);
         boolean again = before != null && !message.repeated;
-        boolean doubtful = reception.qos < 2 && (excluded || isCrashed(before, message));
+        boolean doubtful =
+                reception.qos < 2
+                        && (isCrashed(before, message)
+                                || world.total(Counter.CLUSTER_UNCERTAIN) > uncertain);
         boolean strict = reception.group.isEmpty() || (reception.qos == 2 && !mixed);
         if (again && !doubtful && strict) {
             throw violation("%s gets %s twice".formatted(reception, message));
         }
         for (Reception other : message.receptions) {
-            boolean same = other.device == reception.device;
+            // A session that begins anew while the old one is cut off is a subscriber of its own.
+            boolean same =
+                    other.device == reception.device
+                            && (!rough || other.generation == reception.generation);
             boolean group =
                     !mixed && !reception.group.isEmpty() && other.group.equals(reception.group);
             boolean plain = same && reception.group.isEmpty() && other.group.isEmpty();
@@ -149,13 +169,38 @@ final class Ledger implements Account {
         switch (packet) {
             case Puback(var packetId, var _, var _) -> done(open, packetId);
             case Pubrec(var packetId, var _, var _) -> done(open, packetId);
-            case Publish publish when !publish.dup() && publish.payload().length > 0 ->
-                    published(open, publish);
+            case Publish publish when publish.payload().length > 0 -> published(open, publish);
             default -> {}
         }
     }
 
-    private static void done(Wire open, int packetId) {
+    @Override
+    public void given(Wire open, Arrival arrival, String group) {
+        Message message = messages.find(Messages.number(arrival.publish()));
+        if (message != null
+                && !rough
+                && world.plan.group().choice().strategy() == StrategyName.KEY_SHARED) {
+            keys.given(open, arrival, group, message);
+        }
+    }
+
+    @Override
+    public void sends(String node, Frame frame) {
+        Carried carried =
+                switch (frame) {
+                    case Frame.Directed directed -> directed.message();
+                    case Frame.Lane lane -> lane.message();
+                    default -> null;
+                };
+        Message message =
+                carried == null ? null : messages.find(Messages.number(carried.publish()));
+        if (message != null) {
+            message.senders.add(node);
+        }
+    }
+
+    private void done(Wire open, int packetId) {
+        keys.acknowledged(open, packetId);
         Reception reception = open.receptions.remove(packetId);
         if (reception != null && open.isServed()) {
             reception.done = true;
@@ -167,6 +212,11 @@ final class Ledger implements Account {
         if (message == null) {
             return;
         }
+        if (message.source != null) {
+            message.host = open.host;
+            return;
+        }
+        message.source = open;
         message.host = open.host;
         for (Device device : devices) {
             Integer generation = settled.get(device);
@@ -178,11 +228,24 @@ final class Ledger implements Account {
                         if (device.subscribed.contains(identifier)
                                 && wanted.qos() > 0
                                 && wanted.matches(message.topic)
-                                && device.expiry > 0) {
+                                && device.expiry > 0
+                                && isKnown(wanted, message, open.host)) {
                             message.dues.add(new Due(device, generation, wanted));
                         }
                     });
         }
+    }
+
+    /** What a node subscribes to is leased: while it is taken for gone nothing is owed to it. */
+    private boolean isKnown(Device.Wanted wanted, Message message, Host at) {
+        if (!excluded) {
+            return true;
+        }
+        if (!wanted.isShared()) {
+            return NodeInsight.peers(at.node(), message.topic) == world.plan.nodes() - 1;
+        }
+        Group group = NodeInsight.group(at.node(), wanted.filter());
+        return group != null && group.isDurable() == world.plan.durable();
     }
 
     // ---- what happens to nodes
@@ -190,10 +253,11 @@ final class Ledger implements Account {
     /** A process is about to be killed. */
     void killed(Host host) {
         rough = true;
+        erased |= !world.plan.durable();
         crashed += NodeInsight.open(host.node());
         for (Message message : messages.all()) {
             // Its publisher may have to repeat it, though it has crossed to other nodes.
-            message.crashed |= message.host == host;
+            message.crashed |= message.host == host || message.senders.contains(host.name);
             message.repeated |= message.host == host && !message.acknowledged;
             for (Reception reception : message.receptions) {
                 if (reception.host == host) {
@@ -203,20 +267,11 @@ final class Ledger implements Account {
         }
     }
 
-    /** A process is about to end in good order. */
-    void stopped(Host host) {
-        if (!world.plan.durable()) {
-            long[] pending = new long[1];
-            host.node().forEachGroup(group -> pending[0] += group.pending());
-            crashed += pending[0] + NodeInsight.open(host.node());
-        }
-    }
-
     // ---- when all is at rest
 
-    private long drops() {
+    private long drops(Set<DropReason> reasons) {
         long sum = 0;
-        for (DropReason reason : ACCOUNTING) {
+        for (DropReason reason : reasons) {
             sum += world.dropped(reason);
         }
         return sum;
@@ -235,33 +290,41 @@ final class Ledger implements Account {
         }
         rough = !world.plan.isRoomy();
         excluded = false;
-        drops = drops();
+        erased = false;
+        groupDrops = drops(OF_GROUPS);
+        sessionDrops = drops(OF_SESSIONS);
         uncertain = world.total(Counter.CLUSTER_UNCERTAIN);
         crashed = 0;
     }
 
     /** All that was published is settled. */
     void check() {
-        long dropped = drops() - drops;
+
         long doubtful = world.total(Counter.CLUSTER_UNCERTAIN) - uncertain;
         if (!rough && doubtful > 0 && !world.plan.faults().contains(Plan.Fault.STOP)) {
             throw violation("%d messages are uncertain, and nothing happened".formatted(doubtful));
         }
-        List<String> missing = new ArrayList<>();
+        List<String> ofGroups = new ArrayList<>();
+        List<String> ofSessions = new ArrayList<>();
         List<String> doubled = new ArrayList<>();
         for (Message message : messages.all()) {
-            lookForMissing(message, missing);
+            lookForMissing(message, ofGroups, ofSessions);
             lookForDoubled(message, doubled);
         }
-        if (missing.size() > dropped + crashed) {
-            throw violation(
-                    "%d are missing, %d were dropped, %d may be lost in crashes: %s"
-                            .formatted(missing.size(), dropped, crashed, missing));
-        }
+        account("groups", ofGroups, drops(OF_GROUPS) - groupDrops);
+        account("sessions", ofSessions, rough ? drops(OF_SESSIONS) - sessionDrops + crashed : 0);
         if (doubled.size() > doubtful) {
             throw violation(
                     "%d are doubled, %d were uncertain: %s"
                             .formatted(doubled.size(), doubtful, doubled));
+        }
+    }
+
+    private static void account(String whose, List<String> missing, long accounted) {
+        if (missing.size() > accounted) {
+            throw violation(
+                    "%s miss %d, and %d are accounted for: %s"
+                            .formatted(whose, missing.size(), accounted, missing));
         }
     }
 
@@ -287,7 +350,7 @@ final class Ledger implements Account {
         }
     }
 
-    private void lookForMissing(Message message, List<String> missing) {
+    private void lookForMissing(Message message, List<String> ofGroups, List<String> ofSessions) {
         if (message.qos == 0 || !message.acknowledged) {
             return;
         }
@@ -297,7 +360,7 @@ final class Ledger implements Account {
             Device device = due.device();
             if (due.subscription().isShared()) {
                 // A group of which all sessions ended may have ended.
-                if (device.generation == due.generation() && !excluded) {
+                if (device.generation == due.generation() && !erased) {
                     groups.add(due.subscription().filter());
                 }
             } else if (!has(message, device) && !isExcused(due)) {
@@ -305,11 +368,11 @@ final class Ledger implements Account {
             }
         }
         if (!lost.isEmpty()) {
-            missing.add(message + " for " + lost);
+            ofSessions.add(message + " for " + lost);
         }
         for (String group : groups) {
             if (message.receptions.stream().noneMatch(each -> each.group.equals(group))) {
-                missing.add(message + " for " + group);
+                ofGroups.add(message + " for " + group);
             }
         }
     }
@@ -323,7 +386,7 @@ final class Ledger implements Account {
     private boolean isExcused(Due due) {
         Device device = due.device();
         boolean hopped = device.hops > hops.getOrDefault(device, 0);
-        return device.generation != due.generation() || (rough && hopped) || excluded;
+        return device.generation != due.generation() || (excluded && hopped) || erased;
     }
 
     /** Given to another although the one who had it acknowledged it. */

@@ -24,8 +24,8 @@ final class Life {
     private final List<Device> devices = new ArrayList<>();
     private final List<Device> publishers = new ArrayList<>();
     private final List<Device> auditors = new ArrayList<>();
-    private final @Nullable Wills wills;
-    private final @Nullable Keepsakes keepsakes;
+    private final Wills wills;
+    private final Keepsakes keepsakes;
 
     Life(Plan plan, @Nullable List<String> log) {
         world = new World(plan, log);
@@ -33,13 +33,8 @@ final class Life {
         ledger = new Ledger(world, devices);
         faults = new Faults(world, ledger);
         populate();
-        wills = isWithout("wills") ? null : new Wills(world, ledger, faults::refuses);
-        keepsakes = isWithout("retained") ? null : new Keepsakes(world, ledger, faults::refuses);
-    }
-
-    /** Whether a part of the world is left out, to see whose failure it is. */
-    private static boolean isWithout(String part) {
-        return System.getProperty("sim.without", "").contains(part);
+        wills = new Wills(world, ledger, faults::refuses);
+        keepsakes = new Keepsakes(world, ledger, faults::refuses);
     }
 
     private void populate() {
@@ -91,12 +86,8 @@ final class Life {
             }
             rest();
             ledger.check();
-            if (wills != null) {
-                wills.check(this::settle);
-            }
-            if (keepsakes != null) {
-                keepsakes.check(this::settle);
-            }
+            wills.check(this::settle);
+            keepsakes.check(this::settle);
             probe();
         }
         leave();
@@ -105,12 +96,8 @@ final class Life {
     // ---- turmoil
 
     private void step() {
-        if (wills != null) {
-            wills.step();
-        }
-        if (keepsakes != null) {
-            keepsakes.step();
-        }
+        wills.step();
+        keepsakes.step();
         int choice = random.nextInt(100);
         if (choice < 62) {
             world.step();
@@ -199,20 +186,14 @@ final class Life {
                 connect(device, false);
             }
         }
-        if (wills != null) {
-            wills.watch();
-        }
+        wills.watch();
         world.drain();
     }
 
     private List<Device> everybody() {
         List<Device> everybody = new ArrayList<>(devices);
-        if (wills != null) {
-            everybody.addAll(wills.devices());
-        }
-        if (keepsakes != null) {
-            everybody.addAll(keepsakes.devices());
-        }
+        everybody.addAll(wills.devices());
+        everybody.addAll(keepsakes.devices());
         return everybody;
     }
 
@@ -280,12 +261,8 @@ final class Life {
     // ---- the end
 
     private void leave() {
-        if (wills != null) {
-            wills.gather(this::settle);
-        }
-        if (keepsakes != null) {
-            keepsakes.clear(this::settle);
-        }
+        wills.gather(this::settle);
+        keepsakes.clear(this::settle);
         for (Device device : everybody()) {
             device.disconnect(0);
         }
@@ -296,6 +273,7 @@ final class Life {
         world.drain();
         for (Host host : world.hosts()) {
             empty(host, "sessions", host.node().sessions());
+            empty(host, "entries in its store", host.stored());
             empty(host, "groups", host.node().groups());
             empty(host, "bytes of messages", host.node().memoryUsed());
             empty(host, "bytes of sessions", host.node().sessionMemoryUsed());

@@ -3,9 +3,11 @@ package io.rotamq.core.several;
 import io.rotamq.mqtt.Publish;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All that was published, and who got it. */
@@ -34,7 +36,13 @@ final class Messages {
         /** It may be published more than once, for its publisher had to repeat itself. */
         boolean repeated;
 
-        /** The process that took it was killed since. */
+        /** On which its publisher sent it first. */
+        @Nullable Wire source;
+
+        /** Nodes that gave it to members or lanes elsewhere. */
+        final Set<String> senders = new HashSet<>();
+
+        /** A process that took it, or sent it on, was killed since. */
         boolean crashed;
 
         final List<Due> dues = new ArrayList<>();

@@ -47,18 +47,7 @@ record Plan(
     /** Faults after which all goes on as if nothing had happened. */
     private static final Set<Fault> HARMLESS = EnumSet.of(Fault.STOP);
 
-    private static final StrategyName[] STRATEGIES = {
-        StrategyName.ROUND_ROBIN_PER_GROUP,
-        StrategyName.ROUND_ROBIN,
-        StrategyName.STICKY,
-        StrategyName.FAILOVER,
-        StrategyName.EXCLUSIVE,
-        StrategyName.HASH_CLIENTID,
-        StrategyName.HASH_TOPIC,
-        StrategyName.LEAST_INFLIGHT,
-        StrategyName.LOCAL,
-        StrategyName.RANDOM
-    };
+    private static final StrategyName[] STRATEGIES = StrategyName.values();
 
     static Plan of(long seed) {
         Random random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
@@ -70,7 +59,10 @@ record Plan(
             }
         }
         boolean rough = !HARMLESS.containsAll(faults);
-        StrategyName strategy = STRATEGIES[random.nextInt(STRATEGIES.length)];
+        StrategyName strategy =
+                random.nextInt(8) == 0
+                        ? StrategyName.KEY_SHARED
+                        : STRATEGIES[random.nextInt(STRATEGIES.length)];
         GroupSettings group =
                 new GroupSettings(
                         "simulated",

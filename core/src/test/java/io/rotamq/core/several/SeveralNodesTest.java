@@ -2,6 +2,7 @@ package io.rotamq.core.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,20 +15,16 @@ class SeveralNodesTest {
     private static final int SEEDS = Integer.getInteger("sim.seeds", 3_000);
     private static final int STEPS = Integer.getInteger("sim.steps", 500);
 
-    /** Whether nodes are killed, cut off and stand still as well. */
-    private static final boolean ROUGH = Boolean.getBoolean("sim.rough");
-
     @Test
     void keepTheirPromisesWhateverHappensInWhateverOrder() {
         Long only = Long.getLong("sim.seed");
         long first = only == null ? FIRST : only;
         int seeds = only == null ? SEEDS : 1;
-        long receptions = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            if (only != null || ROUGH || Plan.of(seed).isCalm()) {
-                receptions += LifeRun.run(seed, STEPS);
-            }
-        }
+        long receptions =
+                LongStream.range(first, first + seeds)
+                        .parallel()
+                        .map(seed -> LifeRun.run(seed, STEPS))
+                        .sum();
         assertThat(receptions).as("messages, lest nothing was tried").isGreaterThan(seeds);
     }
 }

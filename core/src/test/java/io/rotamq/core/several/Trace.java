@@ -1,6 +1,8 @@
 package io.rotamq.core.several;
 
+import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;
@@ -68,18 +70,34 @@ final class Trace {
                                     directed.view());
             case Frame.Retained(var _, var message, var version) ->
                     "Retained (" + Messages.number(message.publish()) + ") " + version;
-            case Frame.Session(var id, var client, var present, var items, var last) ->
-                    "Session %d of %s%s, %d items%s"
+            case Frame.Session(var id, var willDue, var items, var last) ->
+                    "Session %d, %d items%s%s"
                             .formatted(
                                     id,
-                                    client,
-                                    present ? "" : ": none",
                                     items.size(),
-                                    last ? ", last" : "");
+                                    last ? ", last" : "",
+                                    willDue ? ", will due" : "");
+            case Frame.Lane(var id, var group, var _, var place, var message) ->
+                    "Lane %d (%d) of %s, %s"
+                            .formatted(id, Messages.number(message.publish()), group, place);
+            case Frame.LanesHeld(var group, var round, var _, var held, var _) ->
+                    "LanesHeld %d of %s: %s"
+                            .formatted(round, group, held.stream().map(Carried::identity).toList());
             case Frame.Handover(var id, var client, var items, var last) ->
                     "Handover %d of %s, %d items%s"
                             .formatted(id, client, items.size(), last ? ", last" : "");
             default -> frame.toString();
         };
+    }
+
+    static String of(Registry.Change change) {
+        String key = change.key().replace('\0', '/');
+        if (!(change instanceof Registry.Change.Written(var entry))) {
+            return key + " removed";
+        }
+        return key
+                + " "
+                + entry.value()
+                        .replaceAll("(serial|replaced\\S*|will|will-(?!payload)\\w+)=\\S* ?", "");
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.several;
 
+import io.rotamq.core.NodeInsight;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.Facts;
 import io.rotamq.core.registry.Keys;
@@ -52,6 +53,8 @@ final class Wills implements Account, Bystander {
 
     /** How many wills were published until all was at rest. */
     private long published;
+
+    private long uncertain;
 
     /**
      * @param refuses whether nobody can connect to a machine that is at work
@@ -173,7 +176,7 @@ final class Wills implements Account, Bystander {
                 if (fate.wire == open && !alone) {
                     fate.open();
                 } else if (fate.wire != open && connects.containsKey(fate.wire)) {
-                    fate.rivalled(connect.cleanStart(), world.now());
+                    fate.rivalled(connect.cleanStart(), !isRough(), world.now());
                 }
             }
         } else if (packet instanceof Disconnect && open.isServed()) {
@@ -224,7 +227,7 @@ final class Wills implements Account, Bystander {
         }
         for (Fate fate : fates) {
             boolean thought = doubtful && fate.isConnected() && fate.wire.host == host;
-            boolean unheard = fate.isFarewell() && !fate.over && isRecorded(fate);
+            boolean unheard = fate.isForbidden() && !fate.over && isRecorded(fate);
             if (thought || unheard) {
                 fate.open();
             }
@@ -248,7 +251,16 @@ final class Wills implements Account, Bystander {
     public void ends(Host host) {
         passing();
         for (Fate fate : fates) {
-            if (!fate.over && fate.isDue(world.now())) {
+            // A client that connects again at the same node does not wait for the registry.
+            if (!fate.over
+                    && fate.wire.host == host
+                    && !NodeInsight.isAtRest(host.node())
+                    && (fate.isGone() || !isRecorded(fate))) {
+                fate.open();
+            }
+            if (!fate.over
+                    && (fate.isDue(world.now())
+                            || (fate.isRunning(world.now()) && !isRecorded(fate)))) {
                 fate.most = world.plan.durable() ? 2 : 1;
                 if (!fate.seen) {
                     fate.open();
@@ -262,7 +274,7 @@ final class Wills implements Account, Bystander {
     @Override
     public void received(
             int number, Arrival arrival, Reception reception, @Nullable Reception before) {
-        if (number == 0) {
+        if (number == 0 || arrival.retain()) {
             return;
         }
         passing();
@@ -320,6 +332,7 @@ final class Wills implements Account, Bystander {
                             .formatted(now - published, possible));
         }
         published = now;
+        uncertain = world.total(Counter.CLUSTER_WILLS_UNCERTAIN);
         doubted.clear();
         unanswered.clear();
         fates.forEach(fate -> fate.over |= fate.seen || !fate.isConnected());
@@ -339,7 +352,8 @@ final class Wills implements Account, Bystander {
         long unseen = world.total(Counter.WILLS_PUBLISHED) - published - seen;
         // At QoS 0 no session keeps it for a witness that is away.
         boolean unkept = missing.stream().allMatch(fate -> fate.will.qos() == 0);
-        return missing.size() <= (isRough() || unkept ? Math.max(0, unseen) : 0)
+        long counted = world.total(Counter.CLUSTER_WILLS_UNCERTAIN) - uncertain;
+        return missing.size() - counted <= (isRough() || unkept ? Math.max(0, unseen) : 0)
                 ? null
                 : "wills that were not published: " + missing;
     }

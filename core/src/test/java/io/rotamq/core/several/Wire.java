@@ -175,6 +175,7 @@ final class Wire implements Connection {
             toClient.add(arrival);
         }
         world.log(() -> this + " <- PUBLISH " + arrival);
+        device.given(this, arrival);
     }
 
     @Override

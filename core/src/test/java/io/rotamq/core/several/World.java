@@ -4,6 +4,8 @@ import io.rotamq.core.cluster.SimNetwork;
 import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.Keys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +44,7 @@ final class World {
         this.random = new Random(plan.seed());
         this.registries = new SimRegistries(plan.seed() + 1);
         this.network = new SimNetwork(new Random(plan.seed() + 2), plan.capacity());
+        registries.observe(change -> log(() -> "registry: " + Trace.of(change)));
         boolean skewed = random.nextInt(3) == 0;
         for (int i = 0; i < plan.nodes(); i++) {
             long skew = skewed ? random.nextInt(4_000) : 0;
@@ -70,6 +73,12 @@ final class World {
     void start(Host host) {
         log(() -> "start " + host);
         host.start(++processes);
+    }
+
+    /** The node that owns a session by the registry's word; null for none. */
+    @Nullable String owner(String clientId) {
+        String record = registries.values().get(new Keys.OfOwner(clientId).text());
+        return record == null ? null : Facts.parse(record).text("node");
     }
 
     List<Host> hosts() {

@@ -17,7 +17,7 @@ class StoredMessagesTest {
     private static final int MANY = 100_000;
     private static final long STARTS = 1L << 40;
 
-    private final StoredMessages messages = new StoredMessages(() -> 0, number -> number);
+    private final StoredMessages messages = new StoredMessages(() -> 0, () -> 0);
 
     @Test
     void findsEachOfManyByItsNumberAndNothingElse() {
@@ -71,6 +71,7 @@ class StoredMessagesTest {
                         0,
                         -1,
                         Publish.NO_PROPERTIES);
-        return new MessageRecord(number, new Content(publish, publisher, number, 5, Content.NEVER));
+        return new MessageRecord(
+                number, new Content(publish, publisher, number, 5, Content.NEVER), 0);
     }
 }

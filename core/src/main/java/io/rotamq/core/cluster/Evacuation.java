@@ -1,0 +1,61 @@
+package io.rotamq.core.cluster;
+
+import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.share.Group;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The backlogs of a node that is being stopped go to nodes that stay, the way messages go to lanes
+ * there: so nothing waits on a disk that may never come back. Groups with lanes see to that
+ * themselves ({@link Lanes}). For the groups that one shard owns, and owned by it.
+ */
+final class Evacuation {
+    private final LocalShard home;
+    private final Cluster cluster;
+    private final ToMembers toMembers;
+
+    /** They give nothing out until all that is under way is answered, which keeps their order. */
+    private final Set<Group> closed = new LinkedHashSet<>();
+
+    Evacuation(LocalShard home, Cluster cluster, ToMembers toMembers) {
+        this.home = home;
+        this.cluster = cluster;
+        this.toMembers = toMembers;
+    }
+
+    /** Gets on with it; true if nothing waits here that another node could have. */
+    boolean proceed() {
+        List<String> heirs = cluster.heirs();
+        List<Group> waiting = home.groups().waiting();
+        if (heirs.isEmpty()) {
+            return waiting.isEmpty() || cluster.isLast();
+        }
+        for (Group group : waiting) {
+            String there = group.laneNode();
+            if (!group.hasLanes()
+                    && (there == null || !heirs.contains(there))
+                    && closed.add(group)) {
+                group.awaitReturns();
+            }
+        }
+        for (Group group : List.copyOf(closed)) {
+            if (!toMembers.isUnderWay(group)) {
+                closed.remove(group);
+                redirect(group, cluster.known(Responsible.of(group.toString(), heirs)));
+            }
+        }
+        return waiting.isEmpty();
+    }
+
+    private void redirect(Group group, Peer heir) {
+        RemoteSession there = RemoteSession.ofLanes(heir, group);
+        there.keptUntil(Frame.Lane.RETURNED / 2);
+        heir.lanes().put(group.toString(), there);
+        group.evacuateTo(there.member());
+        home.returned(group);
+    }
+}

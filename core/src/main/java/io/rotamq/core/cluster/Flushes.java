@@ -1,0 +1,98 @@
+package io.rotamq.core.cluster;
+
+import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Ids;
+import io.rotamq.core.port.Counter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds out when nothing is on its way to this node any more that was routed by old knowledge: a
+ * session that has moved is kept here until then, and sends on what comes. No time would be long
+ * enough, for a node's watch or stream may lag by any. One question serves all that wait. Owned by
+ * a shard.
+ */
+final class Flushes {
+    /** How often a question is repeated, in milliseconds. */
+    private static final long REPEAT = 50;
+
+    private final LocalShard home;
+    private final Cluster cluster;
+    private final Ids ids;
+    private final Deque<Wait> waits = new ArrayDeque<>(0);
+
+    /** The latest question that each peer has answered. */
+    private final Map<Peer, Long> answers = new HashMap<>();
+
+    private long nextQuestion;
+
+    private record Wait(Frame.Flush question, long deadline, Runnable done) {}
+
+    Flushes(LocalShard home, Cluster cluster) {
+        this.home = home;
+        this.cluster = cluster;
+        this.ids = new Ids(cluster.ports().incarnation(), home.index());
+    }
+
+    /**
+     * Runs an action when all nodes know a revision, and all that they sent before is with the
+     * sessions of this shard; at the latest when they would have given that up.
+     */
+    void await(long revision, Runnable done) {
+        long wanted =
+                waits.isEmpty()
+                        ? revision
+                        : Math.max(revision, waits.getLast().question().revision());
+        waits.add(
+                new Wait(
+                        new Frame.Flush(ids.next(), wanted),
+                        home.now() + cluster.settings().peerWait(),
+                        done));
+        tick(home.now());
+    }
+
+    void answered(Peer peer, long id) {
+        if (!waits.isEmpty() && Ids.process(id) == Ids.process(waits.element().question().id())) {
+            answers.merge(peer, id, Math::max);
+            settle();
+        }
+    }
+
+    void tick(long now) {
+        settle();
+        if (!waits.isEmpty() && now >= nextQuestion) {
+            nextQuestion = now + REPEAT;
+            // A peer whose watch lags all the time may never know what the latest asks for.
+            ask(waits.getFirst().question());
+            if (waits.size() > 1) {
+                ask(waits.getLast().question());
+            }
+        }
+    }
+
+    private void ask(Frame.Flush question) {
+        owing(question).forEach(peer -> cluster.ports().link().send(peer.name(), question));
+    }
+
+    private List<Peer> owing(Frame.Flush question) {
+        return cluster.live().stream()
+                .filter(peer -> answers.getOrDefault(peer, 0L) < question.id())
+                .toList();
+    }
+
+    private void settle() {
+        for (Wait first = waits.peek(); first != null; first = waits.peek()) {
+            if (!cluster.knows(first.question().revision()) || !owing(first.question()).isEmpty()) {
+                if (home.now() < first.deadline()) {
+                    return;
+                }
+                home.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
+            }
+            cluster.afterAll(home.index(), waits.remove().done());
+        }
+    }
+}

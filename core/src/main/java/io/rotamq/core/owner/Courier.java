@@ -1,0 +1,150 @@
+package io.rotamq.core.owner;
+
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.session.Timers.Timer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets frames about sessions to other nodes, though streams are full or break. Owned by a shard.
+ */
+public final class Courier {
+    /** Bytes of a session that go in one frame. */
+    private static final int PIECE = 256 * 1_024;
+
+    /** How long a node is tried, in milliseconds: large sessions take their time. */
+    private static final long PATIENCE = 30_000;
+
+    /** The first and the longest pause before a question is repeated, in milliseconds. */
+    private static final long REPEAT = 500;
+
+    private static final long SLOWEST = 4_000;
+
+    /** Pause before a stream is tried that took nothing, in milliseconds. */
+    private static final long SOON = 20;
+
+    private final Loop loop;
+    private final OtherNodes others;
+    private final Map<Request, Errand> open = new LinkedHashMap<>();
+
+    public Courier(Loop loop, OtherNodes others) {
+        this.loop = loop;
+        this.others = others;
+    }
+
+    /** Makes the frame of one piece. */
+    public interface Wrapping {
+        Frame wrap(List<Luggage.Item> items, boolean last);
+    }
+
+    /** Sends a frame once, as soon as the link takes it. */
+    public void tell(String to, Frame frame) {
+        tell(to, frame, loop.now() + SLOWEST);
+    }
+
+    private void tell(String to, Frame frame, long deadline) {
+        if (!others.send(to, frame) && loop.now() < deadline) {
+            loop.schedule(SOON, () -> tell(to, frame, deadline));
+        }
+    }
+
+    /**
+     * Sends luggage in pieces, again and again until the node says what became of it.
+     *
+     * @param answered told once; {@link Frame.Verdict#GONE} if that will never be known
+     */
+    public void ask(
+            Request request, Luggage luggage, Wrapping wrapping, Consumer<Frame.Moved> answered) {
+        Errand errand = new Errand(request, frames(luggage, wrapping), answered);
+        open.put(request, errand);
+        errand.send();
+    }
+
+    /** The answer is of no interest any more. */
+    public void cancel(Request request) {
+        end(request);
+    }
+
+    /** An answer, to this shard or another. */
+    public void answered(String from, Frame.Moved answer) {
+        Errand errand = end(new Request(from, answer.id()));
+        if (errand != null) {
+            errand.answered.accept(answer);
+        }
+    }
+
+    /** Nobody answers for the node any more. */
+    public void dead(String node) {
+        open.keySet().stream()
+                .filter(each -> each.node().equals(node))
+                .toList()
+                .forEach(this::giveUp);
+    }
+
+    private void giveUp(Request request) {
+        answered(request.node(), new Frame.Moved(request.id(), Frame.Verdict.GONE, 0));
+    }
+
+    private @Nullable Errand end(Request request) {
+        Errand errand = open.remove(request);
+        if (errand != null && errand.timer != null) {
+            errand.timer.cancel();
+        }
+        return errand;
+    }
+
+    private final class Errand {
+        private final Request request;
+        private final List<Frame> frames;
+        private final Consumer<Frame.Moved> answered;
+        private final long deadline = loop.now() + PATIENCE;
+        private long pause = REPEAT;
+        private int next;
+        private @Nullable Timer timer;
+
+        Errand(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
+            this.request = request;
+            this.frames = frames;
+            this.answered = answered;
+        }
+
+        void send() {
+            if (loop.now() >= deadline) {
+                giveUp(request);
+                return;
+            }
+            while (next < frames.size() && others.send(request.node(), frames.get(next))) {
+                next++;
+            }
+            if (next < frames.size()) {
+                timer = loop.schedule(SOON, this::send);
+                return;
+            }
+            next = 0;
+            timer = loop.schedule(pause, this::send);
+            pause = Math.min(SLOWEST, 2 * pause);
+        }
+    }
+
+    private static List<Frame> frames(Luggage luggage, Wrapping wrapping) {
+        List<Frame> frames = new ArrayList<>();
+        List<Luggage.Item> piece = new ArrayList<>();
+        int size = 0;
+        for (Luggage.Item item : luggage.items()) {
+            if (size >= PIECE) {
+                frames.add(wrapping.wrap(piece, false));
+                piece = new ArrayList<>();
+                size = 0;
+            }
+            piece.add(item);
+            size += item.size();
+        }
+        frames.add(wrapping.wrap(piece, true));
+        return frames;
+    }
+}
