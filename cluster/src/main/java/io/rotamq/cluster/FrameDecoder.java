@@ -60,12 +60,19 @@ final class FrameDecoder {
                             in.varint(),
                             in.varint(),
                             in.flag(),
+                            in.flag(),
                             message(in));
             case FrameType.ANSWER -> new Answer(in.varint(), verdict(in), in.varint32());
             case FrameType.OVER -> new Over(in.text(), in.u64());
             case FrameType.ROOM -> room(in);
             case FrameType.LANE ->
-                    new Lane(in.varint(), in.text(), in.varint(), in.varint(), message(in));
+                    new Lane(
+                            in.varint(),
+                            in.text(),
+                            in.varint(),
+                            in.varint(),
+                            in.flag(),
+                            message(in));
             case FrameType.LANES_WANTED -> new LanesWanted(in.text(), in.varint());
             case FrameType.LANES_HELD ->
                     new LanesHeld(in.text(), in.varint(), in.varint(), messages(in), in.flag());

@@ -53,7 +53,8 @@ final class FrameEncoder {
                                     .varint(lane.id())
                                     .text(lane.group())
                                     .varint(lane.after())
-                                    .varint(lane.seniority()),
+                                    .varint(lane.seniority())
+                                    .flag(lane.stored()),
                             lane.message());
             case LanesWanted wanted ->
                     out.begin(FrameType.LANES_WANTED).text(wanted.group()).varint(wanted.round());
@@ -104,7 +105,8 @@ final class FrameEncoder {
                 .text(directed.member())
                 .varint(directed.joined())
                 .varint(directed.view())
-                .flag(directed.held());
+                .flag(directed.held())
+                .flag(directed.stored());
         message(out, directed.message());
     }
 

@@ -277,7 +277,10 @@ final class Relocations implements Entrances.Outcome {
      * connect again: so it can tell that it lives, and has a will once more.
      */
     private void forfeitWill(Residence residence) {
-        residence.unclaimedWill = null;
+        if (residence.unclaimedWill != null) {
+            residence.unclaimedWill = null;
+            residence.session.record(residence.away, null);
+        }
         Will will = residence.will();
         Ownership ownership = residence.ownership;
         if (will == null || (ownership != null && !ownership.hasTold(will))) {
@@ -402,7 +405,10 @@ final class Relocations implements Entrances.Outcome {
                     ownership != null
                             && ownership.isSettled()
                             && owns(residence.session.clientId());
-            if (settled && residence.client == null) {
+            // The end of the session before it would give up the ownership that the heir asks for.
+            if (settled
+                    && residence.client == null
+                    && !shard.residences().isEnding(residence.session.clientId())) {
                 departures.handOver(residence);
             }
         }

@@ -293,8 +293,10 @@ final class Residences {
             session.footprint().restore(record.will());
             residence.pendingWill = record.will();
         }
-        session.record(record.away(), record.will());
+
         session.relocation().unpack(luggage, node.ports().clock(), shard.port()::nextArrival);
+        // Last: the records may go in several batches, and a crash must not leave half a session.
+        session.record(record.away(), record.will());
         return residence;
     }
 

@@ -170,7 +170,9 @@ final class Arrivals {
         Archive archive = home.archive();
         long since = home.written();
         Keep keep =
-                archive != null && grant.qosOf(message) > 0 && member.group().isDurable()
+                archive != null
+                                && grant.qosOf(message) > 0
+                                && (frame.stored() || member.group().isDurable())
                         ? archive.backlog(message, member.group())
                         : null;
         Hold hold = frame.held() ? home.adopt(member.group(), message) : null;

@@ -64,7 +64,7 @@ final class LaneArrivals {
         }
         long arrival = fresh ? home.nextArrival() : -frame.seniority();
         Message message = arrivals.message(frame.message(), arrival);
-        boolean stores = message.qos() > 0 && group.isDurable();
+        boolean stores = message.qos() > 0 && (frame.stored() || group.isDurable());
         if (stores && !home.canStore()) {
             arrivals.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
             return;

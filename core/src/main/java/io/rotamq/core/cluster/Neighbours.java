@@ -275,7 +275,8 @@ final class Neighbours {
 
     private void probe(RemoteSession session) {
         if (session.window().free() == 0) {
-            follow(session, session.probe(), session.isOnline());
+            boolean was = session.isOnline();
+            follow(session, session.probe(), was);
         }
     }
 

@@ -370,15 +370,23 @@ final class RemoteSession implements Recipient {
 
     /**
      * Asked from time to time: it is tried if all the time it was full, with nothing under way, or
-     * paused, for its node had nothing to say.
+     * paused, for its node had nothing to say, or gone while the registry says that it is there.
      */
     synchronized Effect probe() {
-        boolean idle = paused || (open && window.free() == 0 && granted == answered);
+        boolean idle =
+                paused
+                        || (gone && record.online())
+                        || (open && window.free() == 0 && granted == answered);
         probes = idle ? probes + 1 : 0;
         if (probes < PROBES) {
             return Effect.NOTHING;
         }
         probes = 0;
+        if (gone) {
+            gone = false;
+            reconsider();
+            return Effect.ROOM;
+        }
         if (paused) {
             return resume();
         }

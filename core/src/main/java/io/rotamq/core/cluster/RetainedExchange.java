@@ -82,8 +82,10 @@ final class RetainedExchange {
         List<RetainedDebt> others = others(peer);
         List<Known> wanted = new ArrayList<>();
         for (Known known : digest.topics()) {
+            // Who offers again what it was asked for has lost the question, and so may the others.
+            boolean again = debt(peer).awaited().contains(known.topic());
             if (node.retained().wants(known.topic(), known.version())
-                    && others.stream().noneMatch(other -> other.brings(known))) {
+                    && (again || others.stream().noneMatch(other -> other.brings(known)))) {
                 wanted.add(known);
             }
         }

@@ -169,6 +169,7 @@ final class ToMembers {
                     group,
                     departure.after,
                     departure.session.seniority(departure.message, departure.hold),
+                    departure.keep != null,
                     message);
         }
         return new Frame.Directed(
@@ -178,6 +179,7 @@ final class ToMembers {
                 departure.session.joined(),
                 departure.view,
                 departure.isHeld(),
+                departure.keep != null,
                 message);
     }
 

@@ -127,6 +127,12 @@ final class ToNodes {
         if (answer.verdict() != Verdict.ACCEPTED) {
             home.meter().drop(DropReason.STORAGE);
         }
+        if (course.up
+                && course.stalled
+                && course.open.values().stream().limit(1).noneMatch(first -> first.sent)) {
+            // All that the stream took is answered: the next tick is not waited for.
+            sendAgain(course);
+        }
         return true;
     }
 

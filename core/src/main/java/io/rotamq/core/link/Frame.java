@@ -32,6 +32,8 @@ public sealed interface Frame {
      *     before it learnt of the latest time is refused too, so that nothing overtakes what is
      *     coming back
      * @param held whether the sender wants to hear when the delivery is {@linkplain Over over}
+     * @param stored whether the sender has it on its disk: the receiver may know no member for whom
+     *     that is needed
      */
     record Directed(
             long id,
@@ -40,6 +42,7 @@ public sealed interface Frame {
             long joined,
             long view,
             boolean held,
+            boolean stored,
             Carried message)
             implements Frame {}
 
@@ -88,8 +91,9 @@ public sealed interface Frame {
      *     this; else 0
      * @param seniority the greater, the earlier in its lane: {@link #NEW}, {@link #RETURNED}, or
      *     between these for what waited at an earlier keeper
+     * @param stored as in {@link Directed}
      */
-    record Lane(long id, String group, long after, long seniority, Carried message)
+    record Lane(long id, String group, long after, long seniority, boolean stored, Carried message)
             implements Frame {
         /** It has been in no lane yet. */
         public static final long NEW = 0;

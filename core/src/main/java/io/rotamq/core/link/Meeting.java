@@ -30,7 +30,15 @@ public final class Meeting {
     /** Up to where identities had to make room. */
     private final Horizon forgotten = new Horizon();
 
-    private @Nullable SequencedSet<Long> seen = new LinkedHashSet<>();
+    /** From where on each series has come here by itself; mirrored, so that it reaches forward. */
+    private final Horizon direct = new Horizon();
+
+    private SequencedSet<Long> seen = new LinkedHashSet<>();
+
+    /** Whether what comes by itself is remembered, and whether anything is any more. */
+    private boolean recording = true;
+
+    private boolean over;
     private long heard;
 
     /** Whether the session has received messages on other nodes. */
@@ -63,18 +71,26 @@ public final class Meeting {
         Horizon next = new Horizon();
         horizon.marks().forEach(next::extend);
         latest.forEach(next::extend);
-        return new Luggage.Past(seen == null ? List.of() : List.copyOf(seen), next.marks());
+        return new Luggage.Past(List.copyOf(seen), next.marks());
     }
 
     /** Whether a message that came here by itself is to be delivered. */
     public boolean admitsDirect(Message message) {
-        return !horizon.covers(message.identity()) && (message.qos() == 0 || admits(message));
+        if (over) {
+            return true;
+        }
+        long identity = message.identity();
+        if (horizon.covers(identity)) {
+            return false;
+        }
+        direct.extend(-identity);
+        return message.qos() == 0 || (recording ? admits(message) : !seen.contains(identity));
     }
 
     /** Whether a message is not known to have been here. */
     @SuppressWarnings("ReferenceEquality") // the same arrival, not another of the same message
     public boolean admits(Message message) {
-        if (seen == null || admitted == message) {
+        if (over || admitted == message) {
             return true;
         }
         admitted = remember(message.identity()) ? message : null;
@@ -82,7 +98,7 @@ public final class Meeting {
     }
 
     private boolean remember(long identity) {
-        if (seen == null || identity == 0) {
+        if (identity == 0) {
             return true;
         }
         if (seen.size() >= REMEMBERED) {
@@ -99,9 +115,11 @@ public final class Meeting {
      *     the client that was left behind at any time
      */
     public boolean isSureOf(Message message, boolean following, long now) {
-        return following
-                ? seen != null && !forgotten.covers(message.identity())
-                : !travelled && (complete || message.age(now) > now - begun);
+        if (following) {
+            return recording && !forgotten.covers(message.identity());
+        }
+        boolean earlier = message.age(now) > now - begun && !direct.covers(-message.identity());
+        return !travelled && (complete || earlier);
     }
 
     /** More may be sent on. */
@@ -116,13 +134,15 @@ public final class Meeting {
      */
     public boolean fade(long now, long held) {
         if (now - heard >= MEMORY) {
-            seen = null;
-            admitted = null;
+            recording = false;
             complete = false;
         }
         if (now - heard >= MEMORY + held) {
+            over = true;
             horizon.clear();
+            seen = new LinkedHashSet<>();
+            admitted = null;
         }
-        return seen != null || !horizon.marks().isEmpty();
+        return !over;
     }
 }

@@ -77,6 +77,7 @@ public final class Frames {
                 4711,
                 3,
                 false,
+                false,
                 new Carried(publish, "device-123456", 0x1234_5678_9abc_def0L, Carried.FOREVER));
     }
 

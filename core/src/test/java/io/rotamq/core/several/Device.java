@@ -130,6 +130,11 @@ final class Device {
         doubtful = false;
     }
 
+    /** Whether it may publish, well within the Receive Maximum of the broker. */
+    boolean hasQuota() {
+        return outgoing.size() + released.size() < 50;
+    }
+
     boolean isIdle() {
         return pending.isEmpty() && outgoing.isEmpty() && subscribing.isEmpty();
     }
@@ -350,8 +355,11 @@ final class Device {
 
     private void receive(Wire open, Arrival arrival) {
         int number = Messages.number(arrival.publish());
-        if (arrival.qos() == 2 && arrival.dup() && incoming.containsKey(arrival.packetId())) {
-            acknowledgeLater(open, arrival, incoming.get(arrival.packetId()));
+        Reception begun = incoming.get(arrival.packetId());
+        // A clean start that was not answered may have freed the identifiers of the session before.
+        boolean known = begun != null && (begun.number == number || begun.generation == generation);
+        if (arrival.qos() == 2 && arrival.dup() && known) {
+            acknowledgeLater(open, arrival, begun);
             return;
         }
         String group = group(arrival.ids());
@@ -361,7 +369,8 @@ final class Device {
             acknowledgeLater(open, arrival, before);
             return;
         }
-        Reception reception = new Reception(this, open.host, generation, group, arrival.qos());
+        Reception reception =
+                new Reception(number, this, open.host, generation, group, arrival.qos());
         reception.crashed = open.isLost();
         ledger.received(number, arrival, reception, before);
         if (!arrival.retain()) {

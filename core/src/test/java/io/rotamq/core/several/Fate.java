@@ -84,7 +84,8 @@ final class Fate {
         if (entered < 0) {
             open = true;
         } else if (!isDue(now) || (delay > 0 && !(calm && isDue(now - skew - SLACK)))) {
-            resumed |= !clean;
+            // The clean start of a client that is refused for want of an answer ends nothing.
+            resumed |= !clean || !calm;
             ended |= clean;
         }
     }

@@ -152,7 +152,13 @@ final class Ledger implements Account, Bystander {
             boolean group =
                     !mixed && !reception.group.isEmpty() && other.group.equals(reception.group);
             boolean plain = same && reception.group.isEmpty() && other.group.isEmpty();
-            boolean once = other.qos == 2 && reception.qos == 2 && !message.repeated;
+            // A node that is cut off goes on with an exchange of the session that it has.
+            boolean resent =
+                    rough
+                            && arrival.dup()
+                            && other.device == reception.device
+                            && other.generation != reception.generation;
+            boolean once = !resent && other.qos == 2 && reception.qos == 2 && !message.repeated;
             if ((group || plain) && once) {
                 throw violation("%s and %s get %s".formatted(reception, other, message));
             }
@@ -386,7 +392,9 @@ final class Ledger implements Account, Bystander {
     private boolean isExcused(Due due) {
         Device device = due.device();
         boolean hopped = device.hops > hops.getOrDefault(device, 0);
-        return device.generation != due.generation() || (excluded && hopped) || erased;
+        return device.generation != due.generation()
+                || (excluded && (hopped || world.plan.faults().contains(Plan.Fault.STOP)))
+                || erased;
     }
 
     /** Given to another although the one who had it acknowledged it. */

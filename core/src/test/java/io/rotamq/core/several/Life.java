@@ -115,7 +115,7 @@ final class Life {
 
     private void publish() {
         Device publisher = world.pick(publishers);
-        if (publisher.isEstablished()) {
+        if (publisher.isEstablished() && publisher.hasQuota()) {
             publisher.publish(
                     ledger.messages.next("t/" + random.nextInt(3), random.nextInt(3), false));
         }

@@ -71,6 +71,7 @@ final class Messages {
 
     /** A client got a message, not as a repeat. */
     static final class Reception {
+        final int number;
         final Device device;
         final Host host;
         final int generation;
@@ -83,7 +84,8 @@ final class Messages {
         /** The process that gave it was killed since. */
         boolean crashed;
 
-        Reception(Device device, Host host, int generation, String group, int qos) {
+        Reception(int number, Device device, Host host, int generation, String group, int qos) {
+            this.number = number;
             this.device = device;
             this.host = host;
             this.generation = generation;

@@ -77,7 +77,7 @@ final class Trace {
                                     items.size(),
                                     last ? ", last" : "",
                                     willDue ? ", will due" : "");
-            case Frame.Lane(var id, var group, var _, var place, var message) ->
+            case Frame.Lane(var id, var group, var _, var place, var _, var message) ->
                     "Lane %d (%d) of %s, %s"
                             .formatted(id, Messages.number(message.publish()), group, place);
             case Frame.LanesHeld(var group, var round, var _, var held, var _) ->

@@ -200,7 +200,8 @@ final class Wills implements Account, Bystander {
         for (Fate fate : fates(open.device)) {
             if (fate.wire == open) {
                 fate.enters(world.now());
-                if (doubted.contains(open.host)) {
+                if (doubted.contains(open.host)
+                        || !open.host.name.equals(world.owner(open.device.id))) {
                     fate.open();
                 }
             } else if (connect != null) {
