@@ -152,6 +152,11 @@ class PartitionScenariosTest {
             await().until(() -> member.count() > before);
         }
         alone.forEach(nodes::heal);
+        // Links may be back by what was known before, while nodes have yet to register again.
+        awaitService();
+        for (BrokerNode node : nodes.all()) {
+            nodes.all().forEach(other -> node.awaitSubscriptions(other.v5()));
+        }
         nodes.awaitWhole();
         nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
     }
