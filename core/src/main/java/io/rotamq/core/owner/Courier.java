@@ -18,7 +18,7 @@ public final class Courier {
     private static final int PIECE = 256 * 1_024;
 
     /** How long a node is tried, in milliseconds: large sessions take their time. */
-    private static final long PATIENCE = 30_000;
+    static final long PATIENCE = 30_000;
 
     /** The first and the longest pause before a question is repeated, in milliseconds. */
     private static final long REPEAT = 500;

@@ -5,6 +5,7 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.session.Timers.Timer;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ public final class Takings {
     private final Verdicts verdicts;
     private final long patience;
     private final Map<Request, Taking> open = new LinkedHashMap<>();
+
+    /** By node: when a piece of any session came from it last. */
+    private final Map<String, Long> heard = new HashMap<>();
 
     /**
      * @param patience milliseconds for which a node may say nothing
@@ -66,6 +70,9 @@ public final class Takings {
     /** A piece of a session that was asked for. */
     public void received(String from, Frame.Session piece) {
         Request request = new Request(from, piece.id());
+        if (!piece.items().isEmpty()) {
+            heard.put(from, loop.now());
+        }
         Taking taking = open.get(request);
         if (taking != null) {
             taking.add(piece);
@@ -109,7 +116,7 @@ public final class Takings {
                             || others.isExpected(node)
                             || !others.knows(question.epoch());
             if (others.send(node, question)) {
-                await(Math.max(GRACE, patience - waited), this::goWithout);
+                await(Math.max(GRACE, patience - waited), this::overdue);
             } else if (soon ? waited < patience : others.isLive(node) && waited < GRACE) {
                 await(SOON, this::ask);
             } else {
@@ -129,7 +136,7 @@ public final class Takings {
             Luggage luggage = piece.last() && !items.isEmpty() ? Luggage.read(items) : null;
             if (luggage == null && !items.isEmpty()) {
                 // As long as it is coming it is waited for; what a stream lost is sent again.
-                await(patience, this::goWithout);
+                await(patience, this::overdue);
                 return;
             }
             if (luggage != null) {
@@ -137,6 +144,16 @@ public final class Takings {
             }
             boolean knows = others.process(request.node()) == before.incarnation();
             end(knows ? piece.willDue() : before.isWillDue(question.discard()), luggage);
+        }
+
+        /** While that node is sending sessions, this one may stand behind them. */
+        private void overdue() {
+            long silence = loop.now() - heard.getOrDefault(request.node(), begun - patience);
+            if (silence < patience && loop.now() - begun < Courier.PATIENCE) {
+                await(patience - silence, this::overdue);
+            } else {
+                goWithout();
+            }
         }
 
         /** The node does not answer: its client is served all the same. */
