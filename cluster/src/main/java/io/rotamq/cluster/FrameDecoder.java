@@ -15,12 +15,14 @@ import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
 import io.rotamq.core.link.Frame.Over;
 import io.rotamq.core.link.Frame.Plain;
+import io.rotamq.core.link.Frame.Reminder;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
 import io.rotamq.core.link.Frame.RetainedWanted;
 import io.rotamq.core.link.Frame.Room;
 import io.rotamq.core.link.Frame.Session;
 import io.rotamq.core.link.Frame.Take;
+import io.rotamq.core.link.Frame.Unclaimed;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.mqtt.Publish;
@@ -77,8 +79,9 @@ final class FrameDecoder {
             case FrameType.LANES_HELD ->
                     new LanesHeld(in.text(), in.varint(), in.varint(), messages(in), in.flag());
             case FrameType.LEAVING -> new Leaving(in.varint());
-            case FrameType.TAKE ->
-                    new Take(in.varint(), in.text(), in.varint(), in.flag(), in.u64());
+            case FrameType.TAKE -> take(in);
+            case FrameType.REMINDER -> new Reminder(take(in));
+            case FrameType.UNCLAIMED -> new Unclaimed(in.varint(), in.text());
             case FrameType.SESSION -> new Session(in.varint(), in.flag(), items(in), in.flag());
             case FrameType.HANDOVER -> new Handover(in.varint(), in.text(), items(in), in.flag());
             case FrameType.MOVED -> new Moved(in.varint(), verdict(in), in.varint());
@@ -169,5 +172,9 @@ final class FrameDecoder {
             case 5 -> Verdict.NOT_OWNER;
             default -> throw new BadFrameException("verdict " + code);
         };
+    }
+
+    private static Take take(WireReader in) throws BadFrameException {
+        return new Take(in.varint(), in.text(), in.varint(), in.flag(), in.u64());
     }
 }

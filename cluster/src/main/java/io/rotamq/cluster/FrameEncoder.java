@@ -15,12 +15,14 @@ import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
 import io.rotamq.core.link.Frame.Over;
 import io.rotamq.core.link.Frame.Plain;
+import io.rotamq.core.link.Frame.Reminder;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
 import io.rotamq.core.link.Frame.RetainedWanted;
 import io.rotamq.core.link.Frame.Room;
 import io.rotamq.core.link.Frame.Session;
 import io.rotamq.core.link.Frame.Take;
+import io.rotamq.core.link.Frame.Unclaimed;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.mqtt.Publish;
@@ -67,13 +69,10 @@ final class FrameEncoder {
                 out.flag(held.last());
             }
             case Leaving leaving -> out.begin(FrameType.LEAVING).varint(leaving.incarnation());
-            case Take take ->
-                    out.begin(FrameType.TAKE)
-                            .varint(take.id())
-                            .text(take.clientId())
-                            .varint(take.epoch())
-                            .flag(take.discard())
-                            .u64(take.will());
+            case Take take -> take(out.begin(FrameType.TAKE), take);
+            case Reminder(var take) -> take(out.begin(FrameType.REMINDER), take);
+            case Unclaimed(var id, var clientId) ->
+                    out.begin(FrameType.UNCLAIMED).varint(id).text(clientId);
             case Session session -> session(out.begin(FrameType.SESSION), session);
             case Handover handover -> handover(out.begin(FrameType.HANDOVER), handover);
             case Moved moved ->
@@ -195,5 +194,13 @@ final class FrameEncoder {
             case UNSTORABLE -> 4;
             case NOT_OWNER -> 5;
         };
+    }
+
+    private static void take(WireWriter out, Take take) {
+        out.varint(take.id())
+                .text(take.clientId())
+                .varint(take.epoch())
+                .flag(take.discard())
+                .u64(take.will());
     }
 }

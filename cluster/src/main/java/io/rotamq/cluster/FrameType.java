@@ -25,6 +25,8 @@ final class FrameType {
     static final int MOVED = 31;
     static final int FLUSH = 32;
     static final int FLUSHED = 33;
+    static final int REMINDER = 34;
+    static final int UNCLAIMED = 35;
 
     private FrameType() {}
 }

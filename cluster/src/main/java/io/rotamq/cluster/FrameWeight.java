@@ -32,6 +32,8 @@ final class FrameWeight {
                     case Frame.LanesHeld held -> held.group().length() + ofMessages(held.held());
                     case Frame.Leaving leaving -> 0;
                     case Frame.Take take -> take.clientId().length();
+                    case Frame.Reminder(var take) -> take.clientId().length();
+                    case Frame.Unclaimed question -> question.clientId().length();
                     case Frame.Session session -> ofItems(session.items());
                     case Frame.Handover handover -> ofItems(handover.items());
                     case Frame.Moved _, Frame.Flush _, Frame.Flushed _ -> 0;

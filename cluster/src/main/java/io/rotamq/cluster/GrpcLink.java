@@ -136,6 +136,12 @@ public final class GrpcLink implements Link, AutoCloseable {
         return peer == null ? Sent.DOWN : peer.send(frame);
     }
 
+    @Override
+    public long silence(String node) {
+        Peer peer = peers.get(node);
+        return peer == null ? Long.MAX_VALUE : peer.silence();
+    }
+
     /** All peers as they are now, by name. */
     public List<PeerStatus> peers() {
         return peers.values().stream()

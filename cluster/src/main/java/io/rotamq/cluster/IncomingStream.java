@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.rotamq.core.link.Frame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +135,11 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             beat(heard, echo);
         }
         call.request(1);
+    }
+
+    /** Milliseconds since anything came; any thread. */
+    long silence() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard);
     }
 
     boolean isEnded() {

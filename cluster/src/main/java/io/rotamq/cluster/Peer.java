@@ -95,6 +95,12 @@ final class Peer {
         return stream == null ? Sent.DOWN : stream.send(frame);
     }
 
+    /** As {@link Link#silence}; any thread. */
+    long silence() {
+        IncomingStream stream = incoming;
+        return stream == null ? Long.MAX_VALUE : stream.silence();
+    }
+
     /** Begins to connect, and to look at the clock. */
     void start() {
         tick();
@@ -204,8 +210,8 @@ final class Peer {
         if (before != null) {
             before.end("another stream takes its place");
         }
-        incoming = stream;
         stream.accept(this, hello);
+        incoming = stream;
     }
 
     void received(List<Frame> frames) {

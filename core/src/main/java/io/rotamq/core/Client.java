@@ -339,6 +339,9 @@ public final class Client implements AckGate.Waiting {
     /** The session is to be got from another node, or the registry has to be asked about it. */
     private void acquire(Connect connect, Handshake.Unowned unowned) {
         hold();
+        cancelTimer();
+        long at = shard.now() + shard.settings().limits().connectTimeout();
+        timer = shard.timerQueue().schedule(at, () -> unavailable(connect, Handshake.UNDER_WAY));
         handshake.acquire(
                 connect,
                 unowned,
@@ -352,12 +355,16 @@ public final class Client implements AckGate.Waiting {
 
                     @Override
                     public void refused(String reason) {
-                        if (!closed) {
-                            handshake.establish(connect);
-                            refuse(new Handshake.Refusal(ReasonCode.SERVER_UNAVAILABLE, reason));
-                        }
+                        unavailable(connect, reason);
                     }
                 });
+    }
+
+    private void unavailable(Connect connect, String reason) {
+        if (!closed) {
+            handshake.establish(connect);
+            refuse(new Handshake.Refusal(ReasonCode.SERVER_UNAVAILABLE, reason));
+        }
     }
 
     private void acquired(Connect connect, Handshake.Unowned unowned) {

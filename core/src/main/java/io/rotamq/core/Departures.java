@@ -9,6 +9,7 @@ import io.rotamq.core.owner.Courier;
 import io.rotamq.core.owner.Loop;
 import io.rotamq.core.owner.Owners;
 import io.rotamq.core.owner.Request;
+import io.rotamq.core.owner.Transfers;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.registry.Responsible;
 import io.rotamq.mqtt.Will;
@@ -55,6 +56,7 @@ final class Departures {
     private final RelocationDesk desk;
     private final Loop loop;
     private final Courier courier;
+    private final Transfers transfers;
 
     /** By client: sessions that are handed over, and that no node has said to have. */
     private final Map<String, Offered> offered = new HashMap<>();
@@ -70,6 +72,7 @@ final class Departures {
         this.desk = desk;
         this.loop = desk.loop(shard);
         this.courier = courier;
+        this.transfers = new Transfers(loop);
     }
 
     /**
@@ -114,24 +117,41 @@ final class Departures {
             return;
         }
         boolean willDue = desk.owners().bequests().take(take.will());
-        Request request = new Request(from, take.id());
-        Luggage luggage = shard.residences().pack(residence);
         leaving++;
-        commit(
-                residence,
-                Custody.GIVEN,
-                () ->
-                        courier.ask(
-                                request,
-                                luggage,
-                                (items, last) -> new Frame.Session(take.id(), willDue, items, last),
-                                answer -> given(residence, from, answer)));
+        transfers.add(
+                from,
+                residence.session.relocation().bytes(),
+                new Giving(residence, new Request(from, take.id()), willDue));
     }
 
     /** There is no session here for the node that asks. */
     void deny(String from, Frame.Take take) {
         boolean willDue = desk.owners().bequests().take(take.will());
-        courier.tell(from, new Frame.Session(take.id(), willDue, List.of(), true));
+        desk.questions().close(new Request(from, take.id()), willDue);
+        courier.tell(from, Frame.Session.none(take.id(), willDue));
+    }
+
+    /**
+     * Runs an action when the node that owns a session of this shard is not going to ask for it. If
+     * it lives it has to say so: its question may be late by any time.
+     */
+    void awaitUnwanted(String clientId, Runnable then) {
+        Owners.Known owner = desk.owners().owner(clientId);
+        if (owner == null || isSilent(owner.node())) {
+            then.run();
+            return;
+        }
+        Request request = new Request(owner.node(), HANDOVER | loop.request());
+        courier.ask(request, List.of(new Frame.Unclaimed(request.id(), clientId)), _ -> then.run());
+    }
+
+    /** What waited for its turn to go there has not gone. */
+    void dead(String peer) {
+        transfers.dead(peer);
+    }
+
+    private boolean isSilent(String node) {
+        return desk.silence(node) > desk.cluster().settings().takeoverWait();
     }
 
     /**
@@ -170,16 +190,66 @@ final class Departures {
         shard.afterCommit(Journal.Action.eitherWay(send));
     }
 
-    private void given(Residence residence, String to, Frame.Moved answer) {
-        if (answer.verdict() == Frame.Verdict.ACCEPTED) {
-            linger(residence, to, answer.revision());
-            return;
+    /** A session that its new owner waits for. */
+    private final class Giving implements Transfers.Transfer {
+        private final Residence residence;
+        private final Request request;
+        private final boolean willDue;
+
+        Giving(Residence residence, Request request, boolean willDue) {
+            this.residence = residence;
+            this.request = request;
+            this.willDue = willDue;
         }
-        leaving--;
-        if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
-            residence.session.relocation().doubt();
+
+        @Override
+        public void begin(Runnable done) {
+            begin(done, loop.now() + desk.cluster().settings().takeoverWait());
         }
-        strand(residence);
+
+        /**
+         * Nothing is put in doubt for a node that has fallen silent, and will have gone on without.
+         */
+        private void begin(Runnable done, long deadline) {
+            if (!isSilent(request.node())) {
+                Luggage luggage = shard.residences().pack(residence);
+                commit(residence, Custody.GIVEN, () -> send(luggage, done));
+            } else if (loop.now() < deadline && desk.isLive(request.node())) {
+                loop.schedule(SOON, () -> begin(done, deadline));
+            } else {
+                done.run();
+                abandon();
+            }
+        }
+
+        @Override
+        public void abandon() {
+            end(new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0));
+        }
+
+        private void send(Luggage luggage, Runnable done) {
+            courier.ask(
+                    request,
+                    luggage,
+                    (items, last) -> new Frame.Session(request.id(), willDue, items, last),
+                    answer -> {
+                        done.run();
+                        end(answer);
+                    });
+        }
+
+        private void end(Frame.Moved answer) {
+            desk.questions().close(request, willDue);
+            if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+                linger(residence, request.node(), answer.revision());
+                return;
+            }
+            leaving--;
+            if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
+                residence.session.relocation().doubt();
+            }
+            strand(residence);
+        }
     }
 
     /**

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** CONNECT: what is checked before a client gets its session, and what it is told. */
 final class Handshake {
+    static final String UNDER_WAY = "the session is on its way from another node: connect again";
+
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
     private final Shard shard;

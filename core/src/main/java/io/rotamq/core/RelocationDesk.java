@@ -7,6 +7,8 @@ import io.rotamq.core.link.Link;
 import io.rotamq.core.owner.Loop;
 import io.rotamq.core.owner.OtherNodes;
 import io.rotamq.core.owner.Owners;
+import io.rotamq.core.owner.Questions;
+import io.rotamq.core.owner.Request;
 import io.rotamq.core.owner.Testaments;
 import io.rotamq.core.owner.Verdicts;
 import io.rotamq.core.port.Counter;
@@ -16,6 +18,8 @@ import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,8 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
     private final Owners owners;
     private final Testaments testaments;
     private final Verdicts verdicts = new Verdicts();
+    private final Questions questions = new Questions();
+    private final Map<String, Long> pieces = new ConcurrentHashMap<>();
     private final AtomicLong requests;
 
     RelocationDesk(Node node, Cluster cluster, Owners owners) {
@@ -102,6 +108,10 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
         return verdicts;
     }
 
+    Questions questions() {
+        return questions;
+    }
+
     Testaments testaments() {
         return testaments;
     }
@@ -119,6 +129,21 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
     @Override
     public long process(String peer) {
         return cluster.process(peer);
+    }
+
+    @Override
+    public long stream(String peer) {
+        return cluster.stream(peer);
+    }
+
+    @Override
+    public long silence(String peer) {
+        return cluster.ports().link().silence(peer);
+    }
+
+    @Override
+    public long pieces(String peer) {
+        return pieces.getOrDefault(peer, 0L);
     }
 
     @Override
@@ -162,16 +187,15 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
     @Override
     public void received(String from, Frame frame) {
         switch (frame) {
-            case Frame.Take take -> {
-                Shard home = home(take.clientId());
-                if (home == null) {
-                    seek(from, take, 0);
-                } else {
-                    execute(home, there -> there.take(from, take));
+            case Frame.Take take -> take(from, take);
+            case Frame.Reminder(var take) -> take(from, take);
+            case Frame.Unclaimed question -> unclaimed(from, question);
+            case Frame.Session session -> {
+                if (!session.items().isEmpty()) {
+                    pieces.merge(from, 1L, Long::sum);
                 }
+                execute(asker(session.id()), there -> there.takings().received(from, session));
             }
-            case Frame.Session session ->
-                    execute(asker(session.id()), there -> there.takings().received(from, session));
             case Frame.Handover handover ->
                     execute(
                             node.shard(
@@ -184,6 +208,26 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
                 }
             }
             default -> throw new IllegalArgumentException("not about a session: " + frame);
+        }
+    }
+
+    private void take(String from, Frame.Take take) {
+        if (questions.isNew(new Request(from, take.id()), this)
+                && !atHome(take.clientId(), there -> there.take(from, take))) {
+            seek(from, take, 0);
+        }
+    }
+
+    private void unclaimed(String from, Frame.Unclaimed question) {
+        Frame unwanted = new Frame.Moved(question.id(), Frame.Verdict.NOT_OWNER, 0);
+        There answer =
+                there -> {
+                    if (!there.isAwaited(question.clientId())) {
+                        send(from, unwanted);
+                    }
+                };
+        if (!atHome(question.clientId(), answer)) {
+            send(from, unwanted);
         }
     }
 

@@ -335,7 +335,7 @@ final class Relocations implements Entrances.Outcome {
             residence.superseded = true;
             shard.residences().displace(residence);
             // The new owner may still ask for it, if only on a stream that is not there yet.
-            loop.schedule(2 * settings.takeoverWait(), () -> fence(clientId, residence));
+            loop.schedule(2 * settings.takeoverWait(), () -> unclaimed(clientId, residence));
         } else if (owner == null || ownership == null || ownership.isLost()) {
             entrances.claim(
                     clientId,
@@ -350,6 +350,12 @@ final class Relocations implements Entrances.Outcome {
     // ---- sessions that go
 
     /** Its new owner has not asked for it. */
+    private void unclaimed(String clientId, Residence residence) {
+        if (shard.residences().find(clientId) == residence) {
+            departures.awaitUnwanted(clientId, () -> fence(clientId, residence));
+        }
+    }
+
     private void fence(String clientId, Residence residence) {
         if (!residence.superseded || shard.residences().find(clientId) != residence) {
             return;
@@ -424,6 +430,7 @@ final class Relocations implements Entrances.Outcome {
     void dead(String peer) {
         takings.dead(peer);
         handovers.dead(peer);
+        departures.dead(peer);
         courier.dead(peer);
     }
 }

@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.Details;
@@ -41,6 +42,9 @@ final class ClusterClient implements Connection {
 
     /** Packets of the broker besides PUBLISH. */
     final List<String> answers = new ArrayList<>();
+
+    /** Null while it waits for one. */
+    @Nullable Connack connack;
 
     private final Node node;
     private final String id;
@@ -188,6 +192,7 @@ final class ClusterClient implements Connection {
             case Pubrel(var pid, var _, var _) ->
                     client.receive(new Pubcomp(pid, ReasonCode.SUCCESS, Details.NONE));
             case Suback suback -> answers.add("SUBACK " + suback.reasonCodes().getFirst().code());
+            case Connack answer -> connack = answer;
             case Unsuback _ -> answers.add("UNSUBACK");
             default -> {}
         }

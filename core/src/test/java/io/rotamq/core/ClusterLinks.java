@@ -23,6 +23,7 @@ final class ClusterLinks {
     private final Map<String, Deque<Runnable>> streams = new LinkedHashMap<>();
     private final Set<String> cut = new HashSet<>();
     private final Set<String> held = new HashSet<>();
+    private final Set<String> jammed = new HashSet<>();
     private final List<Frame> sent = new ArrayList<>();
     private @Nullable Predicate<Frame> lost;
     private int most = Integer.MAX_VALUE;
@@ -79,7 +80,21 @@ final class ClusterLinks {
         held.add(from + ">" + to);
     }
 
+    /** The same, but that signs of life get through. */
+    void jam(String from, String to) {
+        jammed.add(from + ">" + to);
+    }
+
+    /** Lets one frame through a jam. */
+    void trickle(String from, String to) {
+        Runnable next = stream(from, to).poll();
+        if (next != null) {
+            next.run();
+        }
+    }
+
     void release(String from, String to) {
+        jammed.remove(from + ">" + to);
         held.remove(from + ">" + to);
     }
 
@@ -103,7 +118,9 @@ final class ClusterLinks {
     /** Lets one thing arrive; false if nothing is on its way. */
     boolean step() {
         for (Map.Entry<String, Deque<Runnable>> stream : List.copyOf(streams.entrySet())) {
-            if (!stream.getValue().isEmpty() && !held.contains(stream.getKey())) {
+            if (!stream.getValue().isEmpty()
+                    && !held.contains(stream.getKey())
+                    && !jammed.contains(stream.getKey())) {
                 stream.getValue().remove().run();
                 return true;
             }
@@ -208,6 +225,14 @@ final class ClusterLinks {
                 stream.add(() -> arrives(to, frame));
             }
             return Sent.QUEUED;
+        }
+
+        @Override
+        public long silence(String from) {
+            End other = ends.get(from);
+            boolean heard =
+                    other != null && other.up.contains(node) && !held.contains(from + ">" + node);
+            return heard ? 0 : Long.MAX_VALUE;
         }
 
         private void arrives(String to, Frame frame) {

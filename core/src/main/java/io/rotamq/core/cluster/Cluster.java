@@ -145,6 +145,12 @@ public final class Cluster {
         return peer == null ? 0 : peer.incarnation();
     }
 
+    /** A number that changes whenever the stream to a node comes or goes. */
+    public long stream(String name) {
+        Peer peer = peers.find(name);
+        return peer == null ? 0 : peer.stream.get();
+    }
+
     /** The other nodes that are registered, by name. */
     public List<String> liveNodes() {
         return peers.all().stream().filter(Peer::isLive).map(Peer::name).sorted().toList();

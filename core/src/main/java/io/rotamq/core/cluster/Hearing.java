@@ -70,7 +70,12 @@ final class Hearing implements Link.Listener {
                     node.execute(0, () -> retained.digest(peer, digest));
             case Frame.RetainedWanted wanted ->
                     node.execute(0, () -> retained.wanted(peer, wanted));
-            case Frame.Take _, Frame.Session _, Frame.Handover _, Frame.Moved _ -> {
+            case Frame.Take _,
+                    Frame.Reminder _,
+                    Frame.Unclaimed _,
+                    Frame.Session _,
+                    Frame.Handover _,
+                    Frame.Moved _ -> {
                 if (sessionFrames != null) {
                     sessionFrames.received(from, frame);
                 }

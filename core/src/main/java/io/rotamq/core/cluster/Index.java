@@ -155,18 +155,18 @@ final class Index {
             neighbours.reachable(peer, false);
         }
         peer.incarnation(incarnation);
-        return ++peer.stream;
+        return peer.stream.incrementAndGet();
     }
 
     /** All shards may send to the peer now, if the stream is still that one. */
     synchronized void opened(Peer peer, long stream) {
-        if (peer.stream == stream) {
+        if (peer.stream.get() == stream) {
             neighbours.reachable(peer, true);
         }
     }
 
     synchronized void closed(Peer peer) {
-        peer.stream++;
+        peer.stream.incrementAndGet();
         if (peer.isReachable()) {
             neighbours.reachable(peer, false);
         }

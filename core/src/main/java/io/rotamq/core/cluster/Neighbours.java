@@ -105,7 +105,7 @@ final class Neighbours {
             return;
         }
         peer.record(null);
-        peer.stream++;
+        peer.stream.incrementAndGet();
         reachable(peer, false);
         new ArrayList<>(peer.members().values()).forEach(session -> withdraw(peer, session));
         new HashSet<>(peer.routes).forEach(filter -> noRoute(peer, filter));

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,8 @@ final class Peer {
     /** The process of it that is being stopped. */
     private volatile long leaving;
 
-    /** Rises whenever the stream comes or goes; the index only. */
-    long stream;
+    /** Rises whenever the stream comes or goes; changed by the index only. */
+    final AtomicLong stream = new AtomicLong();
 
     /** Rises with everything that it says of its members; the link's thread for it only. */
     long said;

@@ -129,6 +129,18 @@ public sealed interface Frame {
             implements Frame {}
 
     /**
+     * The question, or its answer, may have been lost with a stream. Of a kind of its own, because
+     * a version that knows no repeats would take it for another question.
+     */
+    record Reminder(Take take) implements Frame {}
+
+    /**
+     * The sender has a session that the receiver owns and has not asked for. Repeated until {@link
+     * Moved} says that nobody waits for it.
+     */
+    record Unclaimed(long id, String clientId) implements Frame {}
+
+    /**
      * A session that moves, as records of a store: kinds, keys and values in turn. In pieces.
      *
      * @param id of the {@link Take} that it answers
@@ -136,7 +148,11 @@ public sealed interface Frame {
      * @param items none if there is no session; else repeated until {@link Moved} comes
      */
     record Session(long id, boolean willDue, List<Luggage.Item> items, boolean last)
-            implements Frame {}
+            implements Frame {
+        public static Session none(long id, boolean willDue) {
+            return new Session(id, willDue, List.of(), true);
+        }
+    }
 
     /**
      * A session that its owner hands over because it is shutting down, or what came for it after it

@@ -55,4 +55,11 @@ public interface Link {
 
     /** Sends a frame; any thread, never waits. */
     Sent send(String node, Frame frame);
+
+    /**
+     * Milliseconds since anything came on a stream of the peer, if only a sign of life, which it
+     * gives however busy its shards are; {@link Long#MAX_VALUE} if there is no such stream. Any
+     * thread.
+     */
+    long silence(String node);
 }

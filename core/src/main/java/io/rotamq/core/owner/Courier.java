@@ -17,7 +17,10 @@ public final class Courier {
     /** Bytes of a session that go in one frame. */
     private static final int PIECE = 256 * 1_024;
 
-    /** How long a node is tried, in milliseconds: large sessions take their time. */
+    /** The last one is repeated, and so kept small. */
+    private static final int LAST_PIECE = 4 * 1_024;
+
+    /** How long a node is tried after the last piece that was new to it, in milliseconds. */
     static final long PATIENCE = 30_000;
 
     /** The first and the longest pause before a question is repeated, in milliseconds. */
@@ -54,13 +57,20 @@ public final class Courier {
     }
 
     /**
-     * Sends luggage in pieces, again and again until the node says what became of it.
+     * Sends luggage in pieces, and asks until the node says what became of it.
      *
      * @param answered told once; {@link Frame.Verdict#GONE} if that will never be known
      */
     public void ask(
             Request request, Luggage luggage, Wrapping wrapping, Consumer<Frame.Moved> answered) {
-        Errand errand = new Errand(request, frames(luggage, wrapping), answered);
+        ask(request, frames(luggage, wrapping), answered);
+    }
+
+    /**
+     * The same with any frames: the last is repeated, and all of them only if a stream has broken.
+     */
+    public void ask(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
+        Errand errand = new Errand(request, frames, answered);
         open.put(request, errand);
         errand.send();
     }
@@ -102,9 +112,11 @@ public final class Courier {
         private final Request request;
         private final List<Frame> frames;
         private final Consumer<Frame.Moved> answered;
-        private final long deadline = loop.now() + PATIENCE;
+        private long deadline = loop.now() + PATIENCE;
         private long pause = REPEAT;
+        private long stream;
         private int next;
+        private int furthest;
         private @Nullable Timer timer;
 
         Errand(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
@@ -118,14 +130,23 @@ public final class Courier {
                 giveUp(request);
                 return;
             }
+            long present = others.stream(request.node());
+            if (present != stream) {
+                stream = present;
+                next = 0;
+            }
             while (next < frames.size() && others.send(request.node(), frames.get(next))) {
                 next++;
+            }
+            if (next > furthest) {
+                furthest = next;
+                deadline = loop.now() + PATIENCE;
             }
             if (next < frames.size()) {
                 timer = loop.schedule(SOON, this::send);
                 return;
             }
-            next = 0;
+            next--;
             timer = loop.schedule(pause, this::send);
             pause = Math.min(SLOWEST, 2 * pause);
         }
@@ -135,8 +156,10 @@ public final class Courier {
         List<Frame> frames = new ArrayList<>();
         List<Luggage.Item> piece = new ArrayList<>();
         int size = 0;
-        for (Luggage.Item item : luggage.items()) {
-            if (size >= PIECE) {
+        List<Luggage.Item> items = luggage.items();
+        int left = items.size();
+        for (Luggage.Item item : items) {
+            if (size >= (--left > 0 ? PIECE : LAST_PIECE)) {
                 frames.add(wrapping.wrap(piece, false));
                 piece = new ArrayList<>();
                 size = 0;

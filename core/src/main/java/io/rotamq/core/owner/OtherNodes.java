@@ -14,6 +14,18 @@ public interface OtherNodes {
     /** The process of the node that a stream led to last; 0 if none did. */
     long process(String node);
 
+    /** Changes whenever the stream to the node comes or goes: until then no frame is lost. */
+    long stream(String node);
+
+    /**
+     * Milliseconds since the node gave a sign of life; {@link Long#MAX_VALUE} if there is no stream
+     * from it.
+     */
+    long silence(String node);
+
+    /** Changes whenever a piece of a session comes from the node, for whichever shard. */
+    long pieces(String node);
+
     /** Whether the registry has the node. */
     boolean isLive(String node);
 

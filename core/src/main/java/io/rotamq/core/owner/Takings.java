@@ -5,7 +5,6 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.session.Timers.Timer;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sessions that this node has come to own and asks their former owners for, and the wills that
  * stood in their records. Owned by the shard of the clients that connect.
+ *
+ * <p>To go on without a session is to lose it. So that is done for a node that is silent or cannot
+ * be reached, and not for one that is slow.
  */
 public final class Takings {
     /** How often it is looked whether the stream takes a question, in milliseconds. */
@@ -22,15 +24,22 @@ public final class Takings {
     /** How long a stream that broke may take to come back, in milliseconds. */
     private static final long GRACE = 300;
 
+    /**
+     * How often it is looked whether the node lives, and how often it is reminded, in milliseconds.
+     */
+    private static final long LOOK = 100;
+
+    private static final long REMIND = 1_000;
+
+    /** How long a session is waited for while others come, in milliseconds. */
+    private static final long LONGEST = 600_000;
+
     private final Loop loop;
     private final OtherNodes others;
     private final Courier courier;
     private final Verdicts verdicts;
     private final long patience;
     private final Map<Request, Taking> open = new LinkedHashMap<>();
-
-    /** By node: when a piece of any session came from it last. */
-    private final Map<String, Long> heard = new HashMap<>();
 
     /**
      * @param patience milliseconds for which a node may say nothing
@@ -64,15 +73,13 @@ public final class Takings {
         Frame.Take question = new Frame.Take(loop.request(), clientId, epoch, clean, before.seal());
         Taking taking = new Taking(before, question, found);
         open.put(taking.request, taking);
-        taking.ask();
+        taking.look();
     }
 
     /** A piece of a session that was asked for. */
     public void received(String from, Frame.Session piece) {
         Request request = new Request(from, piece.id());
-        if (!piece.items().isEmpty()) {
-            heard.put(from, loop.now());
-        }
+
         Taking taking = open.get(request);
         if (taking != null) {
             taking.add(piece);
@@ -100,6 +107,17 @@ public final class Takings {
         private final long begun = loop.now();
         private final List<Luggage.Item> items = new ArrayList<>();
         private @Nullable Timer timer;
+        private long looked = begun;
+
+        /** When the node was last known to be there. */
+        private long alive = begun;
+
+        /** How many pieces of sessions have come from it, and when the latest did. */
+        private long pieces;
+
+        private long advanced = begun;
+        private boolean asked;
+        private long askAgain = begun;
 
         Taking(OwnerRecord before, Frame.Take question, Found found) {
             this.before = before;
@@ -108,35 +126,69 @@ public final class Takings {
             this.request = new Request(before.node(), question.id());
         }
 
-        void ask() {
+        void look() {
+            long now = loop.now();
+            observe(now);
+            if (now >= askAgain) {
+                ask(now);
+            }
+            long left = alive + bearable() - now;
+            if (left <= 0
+                    || now - advanced >= Math.max(patience, Courier.PATIENCE)
+                    || now - begun >= LONGEST) {
+                goWithout();
+            } else {
+                timer = loop.schedule(Math.min(left, asked ? LOOK : SOON), this::look);
+            }
+        }
+
+        private void observe(long now) {
             String node = request.node();
-            long waited = loop.now() - begun;
+            if (now - looked > LOOK + patience / 2) {
+                // It is this node that stood still.
+                alive = now;
+            } else if (!question.discard() && before.expiry() > 0 && others.isReachable(node)) {
+                alive = now - Math.min(now - alive, others.silence(node));
+            }
+            looked = now;
+            long come = others.pieces(node);
+            if (come != pieces) {
+                pieces = come;
+                advanced = now;
+            }
+        }
+
+        private void ask(long now) {
+            if (others.send(request.node(), asked ? new Frame.Reminder(question) : question)) {
+                if (!asked) {
+                    alive = Math.max(alive, now + GRACE - patience);
+                }
+                asked = true;
+                askAgain = now + REMIND;
+            }
+        }
+
+        /** For how many milliseconds nothing need be known of the node. */
+        private long bearable() {
+            String node = request.node();
             boolean soon =
                     others.isReachable(node)
                             || others.isExpected(node)
+                            || others.silence(node) < patience
                             || !others.knows(question.epoch());
-            if (others.send(node, question)) {
-                await(Math.max(GRACE, patience - waited), this::overdue);
-            } else if (soon ? waited < patience : others.isLive(node) && waited < GRACE) {
-                await(SOON, this::ask);
-            } else {
-                goWithout();
+            if (asked || soon) {
+                return patience;
             }
-        }
-
-        private void await(long millis, Runnable then) {
-            if (timer != null) {
-                timer.cancel();
-            }
-            timer = loop.schedule(millis, then);
+            return others.isLive(node) ? GRACE : 0;
         }
 
         void add(Frame.Session piece) {
+            alive = loop.now();
             items.addAll(piece.items());
-            Luggage luggage = piece.last() && !items.isEmpty() ? Luggage.read(items) : null;
-            if (luggage == null && !items.isEmpty()) {
-                // As long as it is coming it is waited for; what a stream lost is sent again.
-                await(patience, this::overdue);
+            boolean none = piece.items().isEmpty();
+            Luggage luggage = piece.last() && !none ? Luggage.read(items) : null;
+            if (luggage == null && !none) {
+                // More is to come; what a stream lost is sent again.
                 return;
             }
             if (luggage != null) {
@@ -144,16 +196,6 @@ public final class Takings {
             }
             boolean knows = others.process(request.node()) == before.incarnation();
             end(knows ? piece.willDue() : before.isWillDue(question.discard()), luggage);
-        }
-
-        /** While that node is sending sessions, this one may stand behind them. */
-        private void overdue() {
-            long silence = loop.now() - heard.getOrDefault(request.node(), begun - patience);
-            if (silence < patience && loop.now() - begun < Courier.PATIENCE) {
-                await(patience - silence, this::overdue);
-            } else {
-                goWithout();
-            }
         }
 
         /** The node does not answer: its client is served all the same. */

@@ -69,6 +69,10 @@ final class Outbox {
         return inflight.size();
     }
 
+    long bytes() {
+        return inflight.bytes() + queue.bytes();
+    }
+
     int queued() {
         return queue.size();
     }

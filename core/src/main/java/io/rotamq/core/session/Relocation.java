@@ -48,6 +48,11 @@ public final class Relocation {
         this.outbox = outbox;
     }
 
+    /** Roughly what its messages have. */
+    public long bytes() {
+        return outbox.bytes();
+    }
+
     /**
      * What another node needs to go on with the session: nothing changes by that. Its client is
      * away.

@@ -81,6 +81,10 @@ final class SendQueue {
         return shares > 0;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     int size() {
         return queue.size();
     }

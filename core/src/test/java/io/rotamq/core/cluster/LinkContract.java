@@ -72,6 +72,17 @@ public abstract class LinkContract {
     }
 
     @Test
+    public void tellsAPeerThatSendsNoFramesFromOneThatIsCutOff() {
+        assertThat(a.silence("b")).isEqualTo(Long.MAX_VALUE);
+        meet();
+        eventually(() -> a.silence("b") < 500);
+        cut("b", "a");
+        eventually(() -> a.silence("b") > 1_500);
+        heal("b", "a");
+        eventually(() -> a.silence("b") < 500);
+    }
+
+    @Test
     public void carriesEveryKindOfFrameUnchanged() {
         meet();
         Frames frames = new Frames(new Random(1), 5);

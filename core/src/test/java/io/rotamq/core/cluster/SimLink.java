@@ -58,4 +58,9 @@ public final class SimLink implements Link {
     public Sent send(String peer, Frame frame) {
         return dead ? Sent.DOWN : network.send(this, peer, frame);
     }
+
+    @Override
+    public long silence(String peer) {
+        return network.hears(this, peer) ? 0 : Long.MAX_VALUE;
+    }
 }

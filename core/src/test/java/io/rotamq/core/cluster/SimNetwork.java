@@ -227,6 +227,15 @@ public final class SimNetwork {
         }
     }
 
+    boolean hears(SimLink to, String from) {
+        Stream stream = streams.get(new Pair(from, to.node));
+        return stream != null
+                && stream.to == to
+                && !stream.broken
+                && isRunning(stream.from)
+                && isOpen(stream.from, to);
+    }
+
     Sent send(SimLink from, String to, Frame frame) {
         Stream stream = streams.get(new Pair(from.node, to));
         if (stream == null || stream.from != from || !stream.up) {

@@ -56,4 +56,9 @@ final class TracedLink implements Link {
         world.log(() -> node + " > " + to + " " + Trace.of(frame) + " " + sent);
         return sent;
     }
+
+    @Override
+    public long silence(String from) {
+        return link.silence(from);
+    }
 }
