@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,5 +241,49 @@ class ClusterMoveTest {
         publisher.publish("t", 2, "still");
         world.pass(1_000);
         assertThat(after.news()).containsExactly("still");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void aNodeThatStopsPassesOverAnHeirWhoseDiskIsFull(String full) {
+        passesOver(full, box -> box.store.setFreeBytes(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void aNodeThatStopsPassesOverAnHeirWhoseMemoryIsFull(String full) {
+        passesOver(full, box -> box.node.memory().charge(box.node.memory().limit()));
+    }
+
+    /** With a session that has a message, and with a backlog. */
+    private void passesOver(String full, Consumer<ClusterWorld.Box> fill) {
+        world = world(OfflineMembers.SKIP);
+        subscriber("n1", "a", GROUP).subscribe("own", 2).drop();
+        ClusterClient publisher = client("n1", "publisher");
+        publisher.publish("own", 2, "queued");
+        publisher.publish("t", 2, "in the backlog");
+        world.settle();
+        fill.accept(world.box(full));
+        world.stop("n1");
+        assertThat(world.box(full).node.sessions()).isZero();
+        assertThat(client(full.equals("n2") ? "n3" : "n2", "a").news())
+                .containsExactly("queued", "in the backlog");
+        assertThat(world.dropped()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void aNodeThatStopsPassesOverAnHeirWhoseBacklogIsFull(String full) {
+        world = world(OfflineMembers.SKIP);
+        subscriber("n2", "a", GROUP).drop();
+        int most = GroupSettings.DEFAULTS.backlog().maximumMessages();
+        for (int i = 0; i < most; i += 50) {
+            ClusterClient filler = client(full, "filler" + i);
+            IntStream.range(0, 50).forEach(_ -> filler.publish("t", 1, ""));
+        }
+        client("n1", "publisher").publish("t", 2, "last");
+        world.settle();
+        world.stop("n1");
+        assertThat(client("n2", "a").news()).hasSize(most + 1).contains("last");
     }
 }

@@ -4,8 +4,10 @@ import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.Responsible;
 import io.rotamq.core.share.Group;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -14,12 +16,20 @@ import java.util.Set;
  * themselves ({@link Lanes}). For the groups that one shard owns, and owned by it.
  */
 final class Evacuation {
+    /** An heir that takes nothing for so many milliseconds is full: the next gets the rest. */
+    private static final long PATIENCE = 1_000;
+
     private final LocalShard home;
     private final Cluster cluster;
     private final ToMembers toMembers;
 
     /** They give nothing out until all that is under way is answered, which keeps their order. */
     private final Set<Group> closed = new LinkedHashSet<>();
+
+    private final Map<Group, Progress> progress = new HashMap<>();
+
+    /** So many messages of a group have waited here since then. */
+    private record Progress(long pending, long since) {}
 
     Evacuation(LocalShard home, Cluster cluster, ToMembers toMembers) {
         this.home = home;
@@ -37,7 +47,7 @@ final class Evacuation {
         for (Group group : waiting) {
             String there = group.laneNode();
             if (!group.hasLanes()
-                    && (there == null || !heirs.contains(there))
+                    && (there == null || !heirs.contains(there) || isStuck(group))
                     && closed.add(group)) {
                 group.awaitReturns();
             }
@@ -45,10 +55,29 @@ final class Evacuation {
         for (Group group : List.copyOf(closed)) {
             if (!toMembers.isUnderWay(group)) {
                 closed.remove(group);
-                redirect(group, cluster.known(Responsible.of(group.toString(), heirs)));
+                progress.remove(group);
+                redirect(group, cluster.known(nextHeir(group, heirs)));
             }
         }
         return waiting.isEmpty();
+    }
+
+    /** What is refused is sent again and again, so that only a new low is progress. */
+    private boolean isStuck(Group group) {
+        Progress latest =
+                progress.merge(
+                        group,
+                        new Progress(group.pending(), home.now()),
+                        (before, now) -> now.pending() < before.pending() ? now : before);
+        return home.now() - latest.since() >= PATIENCE;
+    }
+
+    private static String nextHeir(Group group, List<String> heirs) {
+        String there = group.laneNode();
+        int place = there == null ? -1 : heirs.indexOf(there);
+        return place < 0
+                ? Responsible.of(group.toString(), heirs)
+                : heirs.get((place + 1) % heirs.size());
     }
 
     private void redirect(Group group, Peer heir) {
