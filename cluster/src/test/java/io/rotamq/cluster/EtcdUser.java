@@ -14,8 +14,11 @@ import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /** Somebody who works on etcd without a registry: what an operator does with etcdctl. */
@@ -29,6 +32,17 @@ final class EtcdUser implements AutoCloseable {
     static EtcdUser of(EtcdProcess etcd) {
         return new EtcdUser(
                 NettyChannelBuilder.forAddress("127.0.0.1", etcd.port()).usePlaintext().build());
+    }
+
+    /** Of an etcd that shows this certificate and asks for it. */
+    static EtcdUser of(EtcdProcess etcd, Pem pem) throws IOException {
+        ChannelCredentials credentials =
+                TlsChannelCredentials.newBuilder()
+                        .trustManager(pem.certificate().toFile())
+                        .keyManager(pem.certificate().toFile(), pem.key().toFile())
+                        .build();
+        return new EtcdUser(
+                NettyChannelBuilder.forAddress("127.0.0.1", etcd.port(), credentials).build());
     }
 
     private KVGrpc.KVBlockingStub kv() {

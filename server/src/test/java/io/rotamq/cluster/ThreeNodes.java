@@ -27,8 +27,8 @@ final class ThreeNodes implements AutoCloseable {
     final BrokerNode n2;
     final BrokerNode n3;
 
-    private ThreeNodes(Path directory, String... settings) {
-        etcd = EtcdProcess.start(directory);
+    private ThreeNodes(Path directory, EtcdProcess etcd, String... settings) {
+        this.etcd = etcd;
         n1 = node(directory, "N1", settings);
         n2 = node(directory, "N2", settings);
         n3 = node(directory, "N3", settings);
@@ -36,21 +36,30 @@ final class ThreeNodes implements AutoCloseable {
 
     /** Returns when each reaches both others. */
     static ThreeNodes start(Path directory, String... settings) {
-        ThreeNodes nodes = new ThreeNodes(directory, settings);
+        return start(directory, EtcdProcess.start(directory), settings);
+    }
+
+    /** The same with this etcd, which ends with them. */
+    static ThreeNodes start(Path directory, EtcdProcess etcd, String... settings) {
+        ThreeNodes nodes = new ThreeNodes(directory, etcd, settings);
         try {
-            nodes.all().stream()
-                    .map(
-                            node ->
-                                    CompletableFuture.runAsync(
-                                            node::start, Thread::startVirtualThread))
-                    .toList()
-                    .forEach(CompletableFuture::join);
+            atOnce(nodes.all().stream().map(node -> node::start));
             nodes.awaitWhole();
             return nodes;
         } catch (RuntimeException | AssertionError e) {
             nodes.close();
             throw e;
         }
+    }
+
+    /** Runs each on a thread of its own, and returns when all have. */
+    static void atOnce(Stream<Runnable> actions) {
+        actions.map(
+                        action ->
+                                CompletableFuture.runAsync(
+                                        action, Thread.ofPlatform().daemon()::start))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     private BrokerNode node(Path directory, String name, String... settings) {
