@@ -443,7 +443,7 @@ public final class Client implements AckGate.Waiting {
         }
         if (expiry >= 0) {
             long cap = shard.settings().sessions().maximumExpiry();
-            peer.session().expiryInterval(Math.min(expiry, cap));
+            peer.session().state().expiry(Math.min(expiry, cap));
         }
         if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
             peer.will = null;

@@ -349,7 +349,7 @@ final class Departures {
     }
 
     private void forward(Residence residence, String to, boolean evenNothing) {
-        Luggage rest = shard.residences().packRest(residence);
+        Luggage rest = shard.residences().packRest(residence, Custody.GIVEN);
         if (evenNothing || !rest.deliveries().isEmpty()) {
             new Rest(rest).send(to);
         }
@@ -365,15 +365,14 @@ final class Departures {
             return;
         }
         shard.residences().evict(residence);
-        if (residence.custody == Custody.OFFERED) {
+        if (residence.custody() == Custody.OFFERED) {
             residence.session.relocation().doubt();
         }
         strand(residence);
     }
 
     private void strand(Residence residence) {
-        residence.custody = Custody.HERE;
-        Luggage rest = shard.residences().packRest(residence);
+        Luggage rest = shard.residences().packRest(residence, Custody.HERE);
         shard.residences().stranded(residence);
         if (!rest.deliveries().isEmpty()) {
             // Not before its end is safe: after a crash it would send them again.

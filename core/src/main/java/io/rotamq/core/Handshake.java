@@ -190,8 +190,7 @@ final class Handshake {
                 Math.min(asked.topicAliasMaximum(), protocol.outboundTopicAliasMaximum()),
                 asked.requestProblemInformation());
         Residence residence = entry.residence();
-        residence.session.expiryInterval(expiry(connect));
-        shard.residences().entered(residence, connect.will());
+        shard.residences().entered(residence, expiry(connect), connect.will());
         int keepAlive = keepAlive(connect);
         Connected connected =
                 new Connected(connect, residence, identity, keepAlive * 1_500L, connect.will());

@@ -287,7 +287,6 @@ final class InboundPublishes {
         }
         if (!peer.isV5()) {
             if (publish.qos() == 2) {
-                peer.session().inbound().own(publish.packetId());
                 peer.session().inbound().recordOwned(publish.packetId());
             }
             acknowledge(publish, peer, ReasonCode.SUCCESS, List.of(), null, null);

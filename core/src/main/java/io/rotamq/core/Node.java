@@ -137,7 +137,7 @@ public final class Node {
         recovery.publishWills();
         for (Residence residence : restored) {
             Shard home = shards[residence.session.shard()];
-            if (residence.custody == Custody.OFFERED) {
+            if (residence.custody() == Custody.OFFERED) {
                 residence.session.relocation().wasOffered();
                 // It rests until the registry has said whether another node took it.
                 continue;

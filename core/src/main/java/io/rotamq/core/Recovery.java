@@ -91,7 +91,7 @@ final class Recovery {
                                 && residence
                                         .session
                                         .restoration()
-                                        .replay(record, retained.replay(filter.filter()), passed);
+                                        .replay(record, retained.matching(filter.filter()), passed);
                 if (!goesOn) {
                     ReplayRecord.delete(mended, record.session(), record.number());
                 }

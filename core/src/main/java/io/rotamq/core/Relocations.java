@@ -156,7 +156,8 @@ final class Relocations implements Entrances.Outcome {
                     && owners.leftWillDue(before, wish != Wish.ALL)) {
                 ownership.claim(before.expiry(), recorded, () -> loop.publish(recorded, clientId));
             }
-        } else if (before == null && (residence.superseded || residence.custody != Custody.HERE)) {
+        } else if (before == null
+                && (residence.superseded || residence.custody() != Custody.HERE)) {
             departures.fence(residence);
         } else {
             if (recorded == null && !unheard) {
@@ -174,7 +175,7 @@ final class Relocations implements Entrances.Outcome {
         if (claim != null) {
             claim.run();
         }
-        if (residence.custody == Custody.OFFERED) {
+        if (residence.custody() == Custody.OFFERED) {
             residence.custody(Custody.HERE);
             shard.residences().resume(residence, residence.session.lost());
         }
@@ -279,7 +280,7 @@ final class Relocations implements Entrances.Outcome {
     private void forfeitWill(Residence residence) {
         if (residence.unclaimedWill != null) {
             residence.unclaimedWill = null;
-            residence.session.record(residence.away, null);
+            residence.session.state().will(null);
         }
         Will will = residence.will();
         Ownership ownership = residence.ownership;
@@ -293,7 +294,7 @@ final class Relocations implements Entrances.Outcome {
         }
         if (residence.takePendingWill() != null) {
             residence.session.footprint().replaceWill(null);
-            residence.session.record(residence.away, null);
+            residence.session.state().will(null);
             if (ownership != null) {
                 recorded(residence, null);
             }

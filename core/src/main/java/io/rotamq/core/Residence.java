@@ -37,13 +37,8 @@ final class Residence {
     /** Whether another node has come to own the client's session: this one never goes on here. */
     boolean superseded;
 
-    Custody custody = Custody.HERE;
-
     @Nullable Timer willTimer;
     @Nullable Timer expiryTimer;
-
-    /** Since when the client is away, by the wall clock. */
-    long away = SessionRecord.CONNECTED;
 
     /** Of its publishes that are not handed over yet, or stand behind such. */
     final Deque<Receipt> receipts = new ArrayDeque<>(0);
@@ -62,9 +57,16 @@ final class Residence {
 
     /** Writes down whether another node may have the session as well. */
     void custody(Custody now) {
-        custody = now;
-        session.relocation().custody(now);
-        session.record(away, pendingWill);
+        session.relocation().custody(now, pendingWill);
+    }
+
+    Custody custody() {
+        return session.state().record().custody();
+    }
+
+    /** Since when the client is away, by the wall clock; or {@link SessionRecord#CONNECTED}. */
+    long away() {
+        return session.state().record().away();
     }
 
     void cancelExpiry() {

@@ -143,9 +143,9 @@ final class Residences {
             // Its CONNACK was never sent; the one before it was taken over.
             session.abandon();
         }
-        residence.away = shard.wallMillis();
+        session.state().away(shard.wallMillis(), will);
         scheduleWill(residence, will);
-        session.record(residence.away, residence.pendingWill);
+        session.state().will(residence.pendingWill);
         if (will == null) {
             tell(residence, null);
         }
@@ -160,10 +160,9 @@ final class Residences {
         }
     }
 
-    /** The client of a durable session is there, and that is written down. */
-    void entered(Residence residence, @Nullable Will will) {
-        residence.away = SessionRecord.CONNECTED;
-        residence.session.record(SessionRecord.CONNECTED, will);
+    /** The client is there, with a Session Expiry Interval in seconds. */
+    void entered(Residence residence, long expiry, @Nullable Will will) {
+        residence.session.state().connected(expiry, will);
         tell(residence, will);
     }
 
@@ -173,9 +172,7 @@ final class Residences {
         Footprint footprint = Footprint.restored(clientId, node.sessionMemory());
         Residence restored =
                 new Residence(new Session(clientId, shard.port(), node.routes(), plain, footprint));
-        restored.session.restore(record);
-        restored.away = record.away();
-        restored.custody = node.cluster() == null ? Custody.HERE : record.custody();
+        restored.session.restoration().restore(node.cluster() == null ? record.here() : record);
         byClientId.put(clientId, restored);
         Will will = record.will();
         if (will != null) {
@@ -193,17 +190,18 @@ final class Residences {
      */
     void resume(Residence residence, Runnable lost) {
         Session session = residence.session;
-        boolean wasThere = residence.away == SessionRecord.CONNECTED;
+        boolean wasThere = residence.away() == SessionRecord.CONNECTED;
         long wall = shard.wallMillis();
-        long elapsed = wasThere ? 0 : Math.max(0, wall - residence.away);
-        if (wasThere) {
-            residence.away = wall;
-        }
+        long elapsed = wasThere ? 0 : Math.max(0, wall - residence.away());
+
         long expiry = session.expiryInterval();
         if (expiry != Session.NEVER && expiry * 1_000 <= elapsed) {
             end(residence);
             lost.run();
             return;
+        }
+        if (wasThere) {
+            session.state().away(wall, residence.pendingWill);
         }
         lost.run();
         Will will = residence.pendingWill;
@@ -214,7 +212,7 @@ final class Residences {
             residence.willTimer = timers.schedule(at, () -> publishPendingWill(residence));
         }
         if (wasThere) {
-            session.record(wall, residence.pendingWill);
+            session.state().will(residence.pendingWill);
         }
         scheduleExpiry(residence, elapsed);
     }
@@ -236,7 +234,7 @@ final class Residences {
         return residence
                 .session
                 .relocation()
-                .pack(node.ports().clock(), residence.away, residence.pendingWill, node.horizon());
+                .pack(node.ports().clock(), residence.pendingWill, node.horizon());
     }
 
     /** A session is wanted by another node, which starts anew. */
@@ -258,8 +256,8 @@ final class Residences {
     }
 
     /** The plain messages that wait in an evicted session. */
-    Luggage packRest(Residence residence) {
-        return residence.session.relocation().packRest(node.ports().clock(), residence.custody);
+    Luggage packRest(Residence residence, Custody custody) {
+        return residence.session.relocation().packRest(node.ports().clock(), custody);
     }
 
     /** The other node has the session. */
@@ -273,7 +271,7 @@ final class Residences {
         Session session = residence.session;
         session.end();
         session.footprint().replaceWill(null);
-        session.erase();
+        session.state().erase();
     }
 
     /**
@@ -287,16 +285,14 @@ final class Residences {
                         record.clientId(),
                         Footprint.restored(record.clientId(), node.sessionMemory()));
         Session session = residence.session;
-        session.expiryInterval(record.expiry());
-        residence.away = record.away();
+
         if (record.will() != null) {
             session.footprint().restore(record.will());
             residence.pendingWill = record.will();
         }
 
         session.relocation().unpack(luggage, node.ports().clock(), shard.port()::nextArrival);
-        // Last: the records may go in several batches, and a crash must not leave half a session.
-        session.record(record.away(), record.will());
+
         return residence;
     }
 
@@ -338,7 +334,7 @@ final class Residences {
             publish(apart);
         }
         session.footprint().replaceWill(null);
-        session.erase();
+        session.state().erase();
         if (session.isDurable()) {
             ending.merge(session.clientId(), 1, Integer::sum);
             shard.afterCommit(new Ending(session.clientId()));
@@ -424,8 +420,8 @@ final class Residences {
 
     private void publish(Will will, Residence residence) {
         SessionRecord apart = setApart(residence, will);
-        if (!residence.session.hasEnded() && residence.away != SessionRecord.CONNECTED) {
-            residence.session.record(residence.away, residence.pendingWill);
+        if (!residence.session.hasEnded() && residence.away() != SessionRecord.CONNECTED) {
+            residence.session.state().will(residence.pendingWill);
         }
         publish(apart);
     }

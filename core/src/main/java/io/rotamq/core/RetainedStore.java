@@ -3,7 +3,6 @@ package io.rotamq.core;
 import io.rotamq.core.RetainedVersions.Stamp;
 import io.rotamq.core.RetainedVersions.State;
 import io.rotamq.core.cluster.RetainedTopics;
-import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.RetainedRecord;
 import io.rotamq.core.durable.RetainedRecord.Mark;
 import io.rotamq.core.index.Replay;
@@ -41,38 +40,84 @@ final class RetainedStore implements RetainedTopics {
     }
 
     /**
-     * Keeps the message as the last one of its topic; with an empty payload only forgets that
-     * [MQTT-3.3.1-6] [MQTT-3.3.1-7].
+     * How a topic is from now on.
      *
-     * @return false if there is no room for it: then the topic has none, rather than an old one
+     * @param message null for none
+     * @param stamp null if nothing is remembered of its changes
      */
-    boolean put(Message message) {
-        boolean kept = message.publish().payload().length > 0 && hasRoomFor(message);
+    private record Change(TopicName topic, @Nullable Message message, @Nullable Stamp stamp) {
+        void write(Archive archive) {
+            Batch batch = archive.journal().record();
+            Mark mark = stamp == null ? null : mark(stamp);
+            if (message != null) {
+                new RetainedRecord(archive.content(message), mark).put(batch);
+            } else if (mark != null && archive.journal().accepts()) {
+                RetainedRecord.vacant(topic, mark).put(batch);
+            } else {
+                RetainedRecord.delete(batch, topic);
+            }
+        }
+    }
+
+    private record Decision(Outcome reply, Change change) {}
+
+    /**
+     * A publish with RETAIN; with an empty payload it only removes [MQTT-3.3.1-6] [MQTT-3.3.1-7].
+     */
+    private Decision decide(Message message, @Nullable Version version, @Nullable Archive archive) {
+        boolean removes = message.publish().payload().length == 0;
+        boolean kept =
+                !removes && hasRoomFor(message) && (archive == null || archive.journal().accepts());
+        State state = kept ? State.HELD : removes ? State.REMOVED : State.MISSING;
+        Stamp stamp =
+                version == null
+                        ? null
+                        : versions().stamp(message.topic().toString(), version, state);
+        return new Decision(
+                kept || removes ? Outcome.NEWS : Outcome.FULL,
+                new Change(message.topic(), kept ? message : null, stamp));
+    }
+
+    private void execute(Change change, @Nullable Archive archive) {
+        if (archive != null) {
+            change.write(archive);
+        }
+        replay(change);
+    }
+
+    /** All that changes what is retained, live and at recovery. */
+    private void replay(Change change) {
+        Message message = change.message();
         Message before =
-                kept ? messages.put(message.topic(), message) : messages.remove(message.topic());
-        bytes.addAndGet((kept ? message.size() : 0) - (before == null ? 0 : before.size()));
-        return kept || message.publish().payload().length == 0;
+                message == null
+                        ? messages.remove(change.topic())
+                        : messages.put(change.topic(), message);
+        bytes.addAndGet(
+                (message == null ? 0 : message.size()) - (before == null ? 0 : before.size()));
+        if (versions != null) {
+            versions.set(change.topic().toString(), change.stamp());
+        }
     }
 
     /**
-     * The same, and writes it down. One shard at a time, and up to the store's hands: whose message
-     * is the last in memory has to be the last in the store.
+     * Keeps the message as the last one of its topic, on this node alone; false if there is no room
+     * for it.
      */
     synchronized boolean put(Message message, @Nullable Archive archive) {
-        if (archive == null) {
-            return put(message);
+        Decision decision = decide(message, null, archive);
+        execute(decision.change(), archive);
+        flush(archive);
+        return decision.reply() == Outcome.NEWS;
+    }
+
+    /**
+     * Before the monitor is left: whose message is the last in memory has to be the last in the
+     * store.
+     */
+    private static void flush(@Nullable Archive archive) {
+        if (archive != null) {
+            archive.journal().flush();
         }
-        Journal journal = archive.journal();
-        boolean removes = message.publish().payload().length == 0;
-        boolean kept = !removes && journal.accepts() && put(message);
-        if (kept) {
-            new RetainedRecord(archive.content(message), null).put(journal.record());
-        } else {
-            forget(message.topic());
-            RetainedRecord.delete(journal.record(), message.topic());
-        }
-        journal.flush();
-        return kept || removes;
     }
 
     /** What became of a change. */
@@ -100,32 +145,11 @@ final class RetainedStore implements RetainedTopics {
         if (!versions().isNews(topic, version, !removes)) {
             return Outcome.OLD;
         }
-        boolean storable = archive == null || archive.journal().accepts();
-        boolean kept = !removes && storable && put(message);
-        if (!kept) {
-            forget(message.topic());
-        }
-        State state = kept ? State.HELD : removes ? State.REMOVED : State.MISSING;
-        Stamp stamp = versions().set(topic, version, state);
-        if (archive != null) {
-            record(message, stamp, archive, storable);
-        }
+        Decision decision = decide(message, version, archive);
+        execute(decision.change(), archive);
         forgetOld(archive);
-        if (archive != null) {
-            archive.journal().flush();
-        }
-        return kept || removes ? Outcome.NEWS : Outcome.FULL;
-    }
-
-    private static void record(Message message, Stamp stamp, Archive archive, boolean storable) {
-        Batch batch = archive.journal().record();
-        if (stamp.state() == State.HELD) {
-            new RetainedRecord(archive.content(message), mark(stamp)).put(batch);
-        } else if (storable) {
-            RetainedRecord.vacant(message.topic(), mark(stamp)).put(batch);
-        } else {
-            RetainedRecord.delete(batch, message.topic());
-        }
+        flush(archive);
+        return decision.reply();
     }
 
     private static Mark mark(Stamp stamp) {
@@ -135,11 +159,9 @@ final class RetainedStore implements RetainedTopics {
     }
 
     private void forgetOld(@Nullable Archive archive) {
-        for (Stamp stamp : versions().forget(RetainedVersions.REMEMBERED)) {
+        for (Stamp stamp : versions().outworn(RetainedVersions.REMEMBERED)) {
             forgotten += versions().isEarly(stamp) ? 1 : 0;
-            if (archive != null) {
-                RetainedRecord.delete(archive.journal().record(), TopicName.of(stamp.topic()));
-            }
+            execute(new Change(TopicName.of(stamp.topic()), null, null), archive);
         }
     }
 
@@ -182,38 +204,29 @@ final class RetainedStore implements RetainedTopics {
                 : Frame.Retained.of(message, stamp.version(), now);
     }
 
-    private void forget(TopicName topic) {
-        Message before = messages.remove(topic);
-        bytes.addAndGet(before == null ? 0 : -before.size());
-    }
-
-    /** A message that was stored. */
-    void restore(Message message) {
-        messages.put(message.topic(), message);
-        bytes.addAndGet(message.size());
-    }
-
     /** A change that was stored; false if it is of no use to a node that is alone. */
     boolean restore(RetainedRecord record, Message message) {
         boolean vacant = record.isVacant();
-        if (!vacant) {
-            restore(message);
-        }
-        if (versions == null) {
-            return !vacant;
-        }
-        String topic = message.topic().toString();
+        replay(
+                new Change(
+                        message.topic(),
+                        vacant ? null : message,
+                        versions == null ? null : stamp(record)));
+        return versions != null || !vacant;
+    }
+
+    private Stamp stamp(RetainedRecord record) {
+        String topic = record.content().publish().topic().toString();
         Mark mark = record.mark();
         if (mark == null) {
-            Version version = versions.ofOld(record.content().arrived());
-            versions.restore(new Stamp(topic, version, State.HELD, 0));
-        } else {
-            State none = mark.missing() ? State.MISSING : State.REMOVED;
-            State state = vacant ? none : State.HELD;
-            Version version = new Version(mark.time(), mark.node());
-            versions.restore(new Stamp(topic, version, state, mark.since()));
+            return new Stamp(topic, versions().ofOld(record.content().arrived()), State.HELD, 0);
         }
-        return true;
+        State none = mark.missing() ? State.MISSING : State.REMOVED;
+        return new Stamp(
+                topic,
+                new Version(mark.time(), mark.node()),
+                record.isVacant() ? none : State.HELD,
+                mark.since());
     }
 
     private boolean hasRoomFor(Message message) {
@@ -223,7 +236,7 @@ final class RetainedStore implements RetainedTopics {
                 && bytes.get() - freed + message.size() <= limits.retainedBytes();
     }
 
-    Replay<Message> replay(TopicFilter filter) {
+    Replay<Message> matching(TopicFilter filter) {
         return messages.replay(filter);
     }
 
@@ -232,39 +245,26 @@ final class RetainedStore implements RetainedTopics {
         messages.purge(
                 maxSteps,
                 message -> {
-                    if (!message.isExpired(now)) {
-                        return false;
-                    }
-                    if (messages.remove(message.topic(), message)) {
-                        bytes.addAndGet(-message.size());
-                        expired(message.topic(), archive);
+                    if (message.isExpired(now) && message.equals(messages.get(message.topic()))) {
+                        execute(expiry(message.topic()), archive);
                     }
                     return false;
                 });
         if (versions != null) {
             forgetOld(archive);
         }
-        if (archive != null) {
-            archive.journal().flush();
-        }
+        flush(archive);
     }
 
     /** Every node notices by itself; what is older must not come back. */
-    private void expired(TopicName topic, @Nullable Archive archive) {
+    private Change expiry(TopicName topic) {
         Stamp known = versions == null ? null : versions.get(topic.toString());
-        Stamp stamp = null;
-        if (versions != null && known != null) {
-            stamp = versions.set(known.topic(), known.version(), State.REMOVED);
-        }
-        if (archive == null) {
-            return;
-        }
-        Batch batch = archive.journal().record();
-        if (stamp != null && archive.journal().accepts()) {
-            RetainedRecord.vacant(topic, mark(stamp)).put(batch);
-        } else {
-            RetainedRecord.delete(batch, topic);
-        }
+        return new Change(
+                topic,
+                null,
+                known == null
+                        ? null
+                        : versions().stamp(known.topic(), known.version(), State.REMOVED));
     }
 
     int size() {

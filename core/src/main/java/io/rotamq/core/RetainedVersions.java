@@ -86,36 +86,35 @@ final class RetainedVersions {
         return order > 0 || (order == 0 && fills && known.state() == State.MISSING);
     }
 
-    /** A topic has or has no message from now on. */
-    Stamp set(String topic, Version version, State state) {
-        Stamp stamp =
-                new Stamp(topic, version, state, state == State.HELD ? 0 : clock.wallMillis());
-        restore(stamp);
-        return stamp;
+    /** Says that a topic has or has no message from now on. */
+    Stamp stamp(String topic, Version version, State state) {
+        return new Stamp(topic, version, state, state == State.HELD ? 0 : clock.wallMillis());
     }
 
-    void restore(Stamp stamp) {
-        latest.accumulateAndGet(stamp.version().time(), Math::max);
-        Stamp before = stamps.put(stamp.topic(), stamp);
+    /** What is known of a topic; null forgets it. */
+    void set(String topic, @Nullable Stamp stamp) {
+        if (stamp != null) {
+            latest.accumulateAndGet(stamp.version().time(), Math::max);
+        }
+        Stamp before = stamp == null ? stamps.remove(topic) : stamps.put(topic, stamp);
         if (before != null) {
             vacant.remove(before);
         }
-        if (stamp.state() != State.HELD) {
+        if (stamp != null && stamp.state() != State.HELD) {
             vacant.add(stamp);
         }
     }
 
-    /** Forgets topics that lost their message long ago, and too many of them; returns which. */
-    List<Stamp> forget(int remembered) {
-        long old = clock.wallMillis() - REMEMBERED_FOR;
-        List<Stamp> forgotten = new ArrayList<>();
-        while (!vacant.isEmpty()
-                && (vacant.size() > remembered || vacant.getFirst().since() < old)) {
-            Stamp oldest = vacant.removeFirst();
-            stamps.remove(oldest.topic());
-            forgotten.add(oldest);
+    /** Topics to forget: those that lost their message long ago, and the oldest of too many. */
+    List<Stamp> outworn(int remembered) {
+        List<Stamp> outworn = new ArrayList<>();
+        for (Stamp oldest : vacant) {
+            if (vacant.size() - outworn.size() <= remembered && isEarly(oldest)) {
+                break;
+            }
+            outworn.add(oldest);
         }
-        return forgotten;
+        return outworn;
     }
 
     /** Whether it was forgotten before its time. */

@@ -103,7 +103,7 @@ final class Subscriptions {
     private void replay(List<Subscription> subscriptions, Session session) {
         for (Subscription subscription : subscriptions) {
             TopicFilter filter = subscription.filter().filter();
-            session.replay(subscription, node.retainedStore().replay(filter));
+            session.replay(subscription, node.retainedStore().matching(filter));
         }
     }
 
@@ -142,7 +142,12 @@ final class Subscriptions {
     }
 
     /** What SUBACK says about one filter. */
-    private record Answer(ReasonCode code, @Nullable String problem) {}
+    private record Answer(ReasonCode code, @Nullable String problem) {
+        static final Answer EXHAUSTED =
+                new Answer(
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "too many long filters, or no memory for subscriptions");
+    }
 
     private sealed interface Grantable {}
 
@@ -221,9 +226,7 @@ final class Subscriptions {
         if (decision instanceof Decision.Denied(var reason)) {
             return new Refused(ReasonCode.NOT_AUTHORIZED, reason);
         }
-        return session.affords(filter)
-                ? new Granted(filter)
-                : new Refused(ReasonCode.QUOTA_EXCEEDED, "too many long filters");
+        return new Granted(filter);
     }
 
     /**
@@ -251,17 +254,16 @@ final class Subscriptions {
             @Nullable KeyFilter keys) {
         int qos = grantedQos(request);
         if (keys == null) {
-            return refused(filter, peer, ReasonCode.QUOTA_EXCEEDED, TOO_MANY_GLOBS);
+            return new Answer(ReasonCode.QUOTA_EXCEEDED, TOO_MANY_GLOBS);
         }
         GroupSettings rules = node.routes().settingsOf(filter);
         StrategyName strategy = rules.choice().strategy();
         if (strategy == StrategyName.KEY_SHARED && qos == 0) {
-            return refused(
-                    filter, peer, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
+            return new Answer(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
         }
         return switch (peer.session().subscribe(filter, request, qos, identifier, keys)) {
             case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
-            case EXHAUSTED -> new Answer(ReasonCode.QUOTA_EXCEEDED, "no memory for key filters");
+            case EXHAUSTED -> Answer.EXHAUSTED;
             case GROUP_FULL -> {
                 String reason =
                         strategy == StrategyName.EXCLUSIVE
@@ -271,12 +273,6 @@ final class Subscriptions {
                 yield new Answer(ReasonCode.QUOTA_EXCEEDED, reason);
             }
         };
-    }
-
-    private static Answer refused(
-            SubscriptionFilter filter, Connected peer, ReasonCode code, String reason) {
-        peer.session().forgo(filter);
-        return new Answer(code, reason);
     }
 
     private int grantedQos(SubscribeRequest request) {
@@ -291,9 +287,12 @@ final class Subscriptions {
             List<Subscription> replays) {
         Session session = peer.session();
         int qos = grantedQos(request);
-        boolean isNew =
-                session.subscribe(filter, request, qos, identifier, KeyFilter.EVERY_KEY)
-                        == Subscribed.NEW;
+        Subscribed outcome =
+                session.subscribe(filter, request, qos, identifier, KeyFilter.EVERY_KEY);
+        if (outcome == Subscribed.EXHAUSTED) {
+            return Answer.EXHAUSTED;
+        }
+        boolean isNew = outcome == Subscribed.NEW;
         Subscription subscription = session.subscription(filter);
         if (subscription != null && replaysRetained(filter, request, isNew)) {
             replays.add(subscription);

@@ -46,6 +46,9 @@ final class ClusterClient implements Connection {
     /** Null while it waits for one. */
     @Nullable Connack connack;
 
+    /** Whether it answers PUBREC and PUBREL. */
+    boolean completing = true;
+
     private final Node node;
     private final String id;
     private final Deque<Received> unacknowledged = new ArrayDeque<>();
@@ -187,14 +190,20 @@ final class ClusterClient implements Connection {
             case Puback(var pid, var code, var _) -> answers.add(name("PUBACK", pid, code));
             case Pubrec(var pid, var code, var _) -> {
                 answers.add(name("PUBREC", pid, code));
-                client.receive(new Pubrel(pid, ReasonCode.SUCCESS, Details.NONE));
+                complete(new Pubrel(pid, ReasonCode.SUCCESS, Details.NONE));
             }
             case Pubrel(var pid, var _, var _) ->
-                    client.receive(new Pubcomp(pid, ReasonCode.SUCCESS, Details.NONE));
+                    complete(new Pubcomp(pid, ReasonCode.SUCCESS, Details.NONE));
             case Suback suback -> answers.add("SUBACK " + suback.reasonCodes().getFirst().code());
             case Connack answer -> connack = answer;
             case Unsuback _ -> answers.add("UNSUBACK");
             default -> {}
+        }
+    }
+
+    private void complete(Packet packet) {
+        if (completing) {
+            client.receive(packet);
         }
     }
 

@@ -40,7 +40,7 @@ class RelocationTest {
     private void follow(Residence leaving) {
         Residences from = here.shard(leaving.session.shard()).residences();
         leaving.session.relocation().taken();
-        Luggage rest = Luggage.of(from.packRest(leaving).items());
+        Luggage rest = Luggage.of(from.packRest(leaving, Custody.HERE).items());
         there.shard(1).residences().unpackRest(residence(there, leaving.session.clientId()), rest);
         from.moved(leaving);
         here.settle();

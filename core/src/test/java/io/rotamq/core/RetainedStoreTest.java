@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.RetainedStore.Outcome;
 import io.rotamq.core.RetainedVersions.Stamp;
-import io.rotamq.core.RetainedVersions.State;
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.RetainedRecord;
 import io.rotamq.core.link.Frame.Version;
@@ -43,7 +42,7 @@ class RetainedStoreTest {
     private List<String> all() {
         List<String> all = new ArrayList<>();
         TopicFilter every = Objects.requireNonNull(TopicFilter.parse("#"));
-        store.replay(every)
+        store.matching(every)
                 .advance(
                         Integer.MAX_VALUE,
                         Integer.MAX_VALUE,
@@ -109,16 +108,19 @@ class RetainedStoreTest {
     void ofTooManyRemovalsTheOldestAreForgottenFirst() {
         for (int i = 0; i < 5; i++) {
             now++;
-            versions.set("t" + (9 - i), new Version(i, "n2"), State.REMOVED);
+            apply("t" + (9 - i), "", i, "n2");
         }
-        versions.set("held", new Version(0, "n2"), State.HELD);
-        List<Stamp> forgotten = versions.forget(3);
+        apply("held", "a", 0, "n2");
+        List<Stamp> forgotten = versions.outworn(3);
         assertThat(forgotten.stream().map(Stamp::topic)).containsExactly("t9", "t8");
         assertThat(forgotten).allMatch(versions::isEarly);
+        forgotten.forEach(stamp -> versions.set(stamp.topic(), null));
         assertThat(versions.vacant()).isEqualTo(3);
         now += RetainedVersions.REMEMBERED_FOR + 1;
-        List<Stamp> aged = versions.forget(3);
+        List<Stamp> aged = versions.outworn(3);
         assertThat(aged).hasSize(3).noneMatch(versions::isEarly);
+        store.purge(1, now, null);
+        assertThat(versions.vacant()).isZero();
         assertThat(versions.get("held")).isNotNull();
     }
 

@@ -17,4 +17,9 @@ public record Keep(Stored stored, long session, long sequence, String group) {
     public boolean isBacklog() {
         return session == 0;
     }
+
+    /** What keeps the same message when it is back in its group. */
+    public Keep inBacklog() {
+        return isBacklog() ? this : backlog(stored, group);
+    }
 }

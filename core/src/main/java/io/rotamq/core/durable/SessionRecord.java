@@ -48,6 +48,11 @@ public record SessionRecord(
         return new SessionRecord(id, clientId, 0, since, will);
     }
 
+    /** The same, as one that no other node was sent. */
+    public SessionRecord here() {
+        return new SessionRecord(id, clientId, expiry, away, will);
+    }
+
     /** Whether it is a will apart from its session; a session that is away has an expiry. */
     public boolean isWill() {
         return expiry == 0 && away != CONNECTED;

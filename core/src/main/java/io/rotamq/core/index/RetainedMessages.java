@@ -61,11 +61,6 @@ public final class RetainedMessages<M> {
         return remove(topic.toUtf8(), null);
     }
 
-    /** Removes a message if it, the same object, is still the retained one of the topic. */
-    public boolean remove(TopicName topic, M message) {
-        return remove(topic.toUtf8(), message) != null;
-    }
-
     private @Nullable M remove(byte[] topic, @Nullable M expected) {
         Removal<M> removal = new Removal<>(expected);
         tree.update(topic, removal);

@@ -24,6 +24,13 @@ public final class MemoryBudget {
         return true;
     }
 
+    /**
+     * Whether so many bytes more may be held. Shards that ask at the same time may all be told so.
+     */
+    public boolean hasRoomFor(long bytes) {
+        return used.get() + bytes <= limit;
+    }
+
     /** Charges bytes of messages that are held already, whatever the limit. */
     public void charge(long bytes) {
         if (bytes != 0) {

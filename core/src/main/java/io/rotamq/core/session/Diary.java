@@ -3,153 +3,91 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.DeliveryRecord.Stage;
 import io.rotamq.core.durable.InboundRecord;
-import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.ReplayRecord;
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
-import io.rotamq.core.durable.Stored;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.Collection;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable session writes down of itself: a session that was given an expiry, on a node with
- * a store. Owned by the session's shard.
+ * Writes the records of a session's {@linkplain Change changes}. Of a session that is not durable
+ * only what concerns the backlogs of durable groups. Owned by the session's shard.
  */
 final class Diary {
-    private final long id;
-    private final String clientId;
-    private final Archive archive;
-    private final Journal journal;
+    /** Null on a node without a store. */
+    private final @Nullable Archive archive;
+
+    /** Of a durable session, which no other on this store has or had; else 0. */
+    private long id;
+
     private long lastSequence;
 
     /** Of what was sent. */
     private long lastSent;
 
     private boolean sparing;
-    private Custody custody = Custody.HERE;
 
-    /** Whether replays of retained messages were ever written down. */
-    private boolean replaying;
+    /** Whether retained messages were ever written down as owed. */
+    private boolean owedRetained;
 
-    /**
-     * @param id of the session, which no other on this store has or had
-     */
-    Diary(long id, String clientId, Archive archive) {
-        this.id = id;
-        this.clientId = clientId;
+    private boolean closed;
+
+    Diary(@Nullable Archive archive) {
         this.archive = archive;
-        this.journal = archive.journal();
     }
 
-    /** The session's number. */
-    long session() {
-        return id;
+    // ---- for handlers
+
+    boolean isDurable() {
+        return id != 0;
     }
 
-    Journal journal() {
-        return journal;
+    boolean isClosed() {
+        return closed;
     }
 
-    /** How the session is now, its will included. */
-    void session(long expiry, long away, @Nullable Will will) {
-        new SessionRecord(id, clientId, expiry, away, will, custody).put(journal.record());
-    }
-
-    /** What its records say from now on. */
-    void custody(Custody now) {
-        custody = now;
-    }
-
-    void subscribed(Subscription subscription) {
-        subscription.record(id).put(journal.record());
-    }
-
-    void unsubscribed(SubscriptionFilter filter) {
-        SubscriptionRecord.delete(journal.record(), id, filter);
-    }
-
-    /** A QoS 2 publish of the client is the broker's. */
-    void owns(int packetId) {
-        new InboundRecord(id, packetId).put(journal.record());
-    }
-
-    void released(int packetId) {
-        new InboundRecord(id, packetId).delete(journal.record());
+    /** One that nothing else on this store has or had; 0 without a store. */
+    long nextNumber() {
+        return archive == null ? 0 : archive.numbers().next();
     }
 
     /**
-     * The session is owed a message: to be written down in the same turn, waiting or sent.
-     *
-     * @param group that it came through, as {@code $share/...}; empty for none
+     * What is to keep a delivery: the next place of a durable session, else the backlog of its
+     * group, if anything. It refers to the message, which is stored once for all, so the change
+     * that it is for has to be executed.
      */
-    Keep owe(Message message, String group) {
-        return new Keep(archive.hold(message), id, ++lastSequence, group);
-    }
-
-    /**
-     * A group gave the session a message: it is kept here, and nowhere else, from now on; to be
-     * written down at once.
-     */
-    Keep adopt(Waiting next, String group) {
+    @Nullable Keep place(Waiting next) {
         Keep before = next.keep();
-        Stored stored = before == null ? archive.hold(next.message()) : before.stored();
+        if (!isDurable()) {
+            return before == null ? null : before.inBacklog();
+        }
         if (before != null) {
-            archive.erase(before);
+            return new Keep(before.stored(), id, lastSequence + 1, before.group());
         }
-        return new Keep(stored, id, ++lastSequence, group);
-    }
-
-    /** The delivery waits for its client. */
-    void waits(Waiting waiting) {
-        Keep keep = waiting.keep();
-        if (keep != null) {
-            delivery(keep, waiting.grant(), false, Stage.WAITING, 0);
-        }
+        return new Keep(archive().hold(next.message()), id, lastSequence + 1, group(next.member()));
     }
 
     /**
-     * A delivery is to be sent: what stands in the store in the order of first sending is sent
-     * again in that order. One that something newer has passed by gets a place behind that.
+     * What stands in the store in the order of first sending is sent again in that order: one that
+     * something newer has passed by needs a place behind that.
      */
-    Keep inTurn(Keep keep) {
-        if (keep.sequence() > lastSent) {
-            lastSent = keep.sequence();
-            return keep;
-        }
-        archive.erase(keep);
-        lastSent = ++lastSequence;
-        return new Keep(keep.stored(), id, lastSent, keep.group());
+    boolean isInTurn(@Nullable Keep keep) {
+        return keep != null && keep.sequence() > lastSent;
     }
 
-    /**
-     * An exchange has begun, or the client has the message. At QoS 1 nobody waits for the commit:
-     * after a crash before it the message is sent anew, under another identifier.
-     */
-    void exchange(Outbound outbound, Stage stage) {
-        Keep keep = outbound.keep;
-        if (keep != null) {
-            delivery(keep, outbound.grant, outbound.replayed, stage, outbound.packetId);
-        }
-    }
-
-    private void delivery(Keep keep, Grant grant, boolean replayed, Stage stage, int packetId) {
-        new DeliveryRecord(
-                        id,
-                        keep.sequence(),
-                        keep.stored().id(),
-                        terms(grant, replayed),
-                        keep.group(),
-                        stage,
-                        packetId)
-                .put(journal.record());
+    /** As records name it; empty for none. */
+    static String group(@Nullable Member member) {
+        return member == null ? "" : member.group().toString();
     }
 
     /** Under which a message is delivered. */
@@ -163,67 +101,173 @@ final class Diary {
                 grant.generations());
     }
 
-    /** What was found in the store: goes on from there. */
-    Keep found(DeliveryRecord record, Stored stored) {
-        lastSequence = Math.max(lastSequence, record.sequence());
-        if (record.stage() != Stage.WAITING) {
-            lastSent = Math.max(lastSent, record.sequence());
+    // ---- records
+
+    void session(SessionRecord record) {
+        if (record.id() != 0 && !closed) {
+            record.put(batch());
         }
-        stored.restored();
-        return new Keep(stored, id, record.sequence(), record.group());
     }
 
-    /** A replay of retained messages takes longer: it is to go on after a crash. */
-    long replayBegins(SubscriptionFilter filter) {
-        long number = archive.numbers().next();
-        replaying = true;
-        ReplayRecord.of(id, number, filter).put(journal.record());
-        return number;
+    void subscribed(SubscriptionRecord record) {
+        if (isWriting()) {
+            record.put(batch());
+        }
     }
 
-    /** A message of the replay is in the store as a delivery. */
-    void replayPassed(long number, TopicName topic) {
-        ReplayRecord.passed(id, number, topic).put(journal.record());
+    void unsubscribed(SubscriptionFilter filter) {
+        if (isWriting()) {
+            SubscriptionRecord.delete(batch(), id, filter);
+        }
     }
 
-    void replayEnds(long number) {
-        ReplayRecord.delete(journal.record(), id, number);
+    void inbound(int packetId, boolean owned) {
+        if (isWriting() && owned) {
+            new InboundRecord(id, packetId).put(batch());
+        } else if (isWriting()) {
+            new InboundRecord(id, packetId).delete(batch());
+        }
     }
 
-    /** Replays were found in the store. */
-    void replaysFound() {
-        replaying = true;
+    void waits(Waiting waiting, @Nullable Keep before) {
+        Keep keep = waiting.keep();
+        if (keep != null) {
+            move(before, keep);
+            delivery(keep, terms(waiting.grant(), false), Stage.WAITING, 0);
+        }
+    }
+
+    /**
+     * At QoS 1 nobody waits for the commit: after a crash before it the message is sent anew, under
+     * another identifier.
+     */
+    void sent(Outbound outbound, @Nullable Keep before) {
+        Keep keep = outbound.keep;
+        if (keep == null) {
+            return;
+        }
+        move(before, keep);
+        if (keep.isBacklog() && outbound.qos == 2) {
+            archive().begun(keep);
+        }
+        delivery(
+                keep, terms(outbound.grant, outbound.replayed), Stage.PUBLISHED, outbound.packetId);
+    }
+
+    void received(Outbound outbound) {
+        Keep keep = outbound.keep;
+        if (keep != null) {
+            delivery(
+                    keep,
+                    terms(outbound.grant, outbound.replayed),
+                    Stage.RELEASED,
+                    outbound.packetId);
+        }
+    }
+
+    private void move(@Nullable Keep before, Keep keep) {
+        if (keep.isBacklog()) {
+            archive().toBacklog(before);
+        } else if (before != null && !before.equals(keep)) {
+            archive().erase(before);
+        }
+    }
+
+    private void delivery(Keep keep, DeliveryRecord.Terms terms, Stage stage, int packetId) {
+        if (!keep.isBacklog()) {
+            new DeliveryRecord(
+                            id,
+                            keep.sequence(),
+                            keep.stored().id(),
+                            terms,
+                            keep.group(),
+                            stage,
+                            packetId)
+                    .put(batch());
+        }
+    }
+
+    void gone(@Nullable Keep keep, Fate fate) {
+        if (keep == null || fate == Fate.TAKEN) {
+            return;
+        }
+        if (fate == Fate.RETURNED) {
+            archive().toBacklog(keep);
+        } else if (closed && !sparing && !keep.isBacklog()) {
+            // Its record goes with all others.
+            archive().release(keep.stored());
+        } else {
+            archive().drop(keep);
+        }
+    }
+
+    void retainedOwed(long number, SubscriptionFilter filter, Collection<TopicName> passed) {
+        ReplayRecord.of(id, number, filter).put(batch());
+        passed.forEach(topic -> retainedSent(number, topic));
+    }
+
+    void retainedSent(long number, TopicName topic) {
+        if (number != 0) {
+            ReplayRecord.passed(id, number, topic).put(batch());
+        }
+    }
+
+    void retainedOver(long number) {
+        if (number != 0) {
+            ReplayRecord.delete(batch(), id, number);
+        }
+    }
+
+    void ends() {
+        if (isDurable()) {
+            SessionRecord.delete(batch(), id, owedRetained);
+        }
+    }
+
+    void erase() {
+        if (isDurable() && !sparing) {
+            SessionRecord.deleteDeliveries(batch(), id);
+        }
+    }
+
+    private boolean isWriting() {
+        return isDurable() && !closed;
+    }
+
+    private Archive archive() {
+        return Objects.requireNonNull(archive);
+    }
+
+    private Batch batch() {
+        return archive().journal().record();
+    }
+
+    // ---- what replay tells it
+
+    void open(long number) {
+        id = number;
+    }
+
+    void placed(@Nullable Keep keep, boolean sent) {
+        if (keep != null) {
+            lastSequence = Math.max(lastSequence, keep.sequence());
+            lastSent = sent ? Math.max(lastSent, keep.sequence()) : lastSent;
+        }
     }
 
     /**
      * Others rest on records of its deliveries, for a while that nobody tells the end of: when the
      * session is over, those go one by one which it still has.
      */
-    void sparesDeliveries() {
+    void spareDeliveries() {
         sparing = true;
     }
 
-    /** The session is over: what it was owed goes with {@link #erase}. */
-    void letGo(Keep keep) {
-        if (sparing) {
-            archive.drop(keep);
-        } else {
-            archive.release(keep.stored());
-        }
+    void oweRetained() {
+        owedRetained = true;
     }
 
-    /**
-     * The session ends. That is written before anything that it is owed goes: a crash must not
-     * leave a session without its messages.
-     */
-    void ends() {
-        SessionRecord.delete(journal.record(), id, replaying);
-    }
-
-    /** The session is over: nothing of it stays. */
-    void erase() {
-        if (!sparing) {
-            SessionRecord.deleteDeliveries(journal.record(), id);
-        }
+    void close() {
+        closed = true;
     }
 }

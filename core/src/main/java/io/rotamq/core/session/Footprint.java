@@ -48,20 +48,6 @@ public final class Footprint {
         return new Footprint(budget, bytes);
     }
 
-    /** A subscription that was stored. */
-    void restore(SubscriptionFilter filter) {
-        long size = size(filter);
-        budget.charge(size);
-        bytes += size;
-        longFilters += longFilter(filter);
-    }
-
-    /** What a subscription that was stored keeps besides its filter. */
-    void restore(int size) {
-        budget.charge(size);
-        bytes += size;
-    }
-
     /** Whether all sessions together have more than they may. */
     boolean isBeyondBudget() {
         return budget.used() > budget.limit();
@@ -86,15 +72,18 @@ public final class Footprint {
         return true;
     }
 
-    boolean add(SubscriptionFilter filter) {
-        long size = size(filter);
-        int length = longFilter(filter);
-        if (longFilters + length > LONG_FILTERS || !budget.reserve(size)) {
-            return false;
-        }
-        bytes += size;
-        longFilters += length;
-        return true;
+    /** Whether there is room for a subscription that keeps so much besides its filter. */
+    boolean affords(SubscriptionFilter filter, int besides) {
+        return longFilters + longFilter(filter) <= LONG_FILTERS && affords(size(filter) + besides);
+    }
+
+    boolean affords(long size) {
+        return size == 0 || budget.hasRoomFor(size);
+    }
+
+    void add(SubscriptionFilter filter) {
+        add(size(filter));
+        longFilters += longFilter(filter);
     }
 
     void remove(SubscriptionFilter filter) {
@@ -105,12 +94,9 @@ public final class Footprint {
     }
 
     /** What a subscription keeps besides its filter. */
-    boolean add(int size) {
-        if (!budget.reserve(size)) {
-            return false;
-        }
+    void add(long size) {
+        budget.charge(size);
         bytes += size;
-        return true;
     }
 
     void remove(int size) {

@@ -1,6 +1,5 @@
 package io.rotamq.core.session;
 
-import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
@@ -8,48 +7,41 @@ import java.util.stream.IntStream;
  * identifier. Owned by the session's shard.
  */
 public final class Inbound {
-    private final Session session;
-    private final BitSet ids = new BitSet();
+    private final SessionState state;
 
-    Inbound(Session session) {
-        this.session = session;
+    Inbound(SessionState state) {
+        this.state = state;
     }
 
     /** Whether a message of that identifier waits for its PUBREL. */
     public boolean owns(int packetId) {
-        return ids.get(packetId);
+        return state.inbound.get(packetId);
     }
 
-    /** A message is the broker's [MQTT-4.3.3-10]. */
+    /**
+     * A message is the broker's [MQTT-4.3.3-10]; its record is in the store, or {@linkplain
+     * #recordOwned follows}.
+     */
     public void own(int packetId) {
-        ids.set(packetId);
+        state.replay(new Change.Owned(packetId, true));
     }
 
     /** It is not: the message could not be stored. */
     public void disown(int packetId) {
-        ids.clear(packetId);
+        state.replay(new Change.Owned(packetId, false));
     }
 
     /** Writes down that the message is the broker's, together with the message. */
     public void recordOwned(int packetId) {
-        Diary diary = session.diary();
-        if (diary != null) {
-            diary.owns(packetId);
-        }
+        state.execute(new Change.Owned(packetId, true));
     }
 
     /** PUBREL [MQTT-4.3.3-11]; false if there is no such message. */
     public boolean release(int packetId) {
-        boolean known = ids.get(packetId);
-        ids.clear(packetId);
-        Diary diary = session.diary();
-        if (known && diary != null) {
-            diary.released(packetId);
-        }
-        return known;
+        return state.execute(Handlers.pubrel(state, packetId));
     }
 
     IntStream all() {
-        return ids.stream();
+        return state.inbound.stream();
     }
 }

@@ -48,10 +48,11 @@ final class Inflight {
 
     /** The next free identifier [MQTT-2.2.1-4]; 0 if all are in use. */
     int nextId() {
+        int id = lastId;
         for (int tries = 0; tries < MAXIMUM_ID; tries++) {
-            lastId = lastId == MAXIMUM_ID ? 1 : lastId + 1;
-            if (get(lastId) == null) {
-                return lastId;
+            id = id == MAXIMUM_ID ? 1 : id + 1;
+            if (get(id) == null) {
+                return id;
             }
         }
         return 0;
@@ -89,11 +90,6 @@ final class Inflight {
             tail.next = outbound;
         }
         last = outbound;
-    }
-
-    /** As it was stored: new identifiers follow on those of the latest deliveries. */
-    void restore(Outbound outbound) {
-        add(outbound);
         lastId = outbound.packetId;
     }
 
@@ -105,17 +101,6 @@ final class Inflight {
         if (size == 0 && table.length > SMALLEST_TABLE) {
             table = new Outbound[0];
         }
-    }
-
-    /** Forgets all: the session is over. */
-    void clear() {
-        for (Outbound o = first; o != null; o = o.next) {
-            letGo(o);
-        }
-        table = new Outbound[0];
-        size = 0;
-        first = null;
-        last = null;
     }
 
     private void letGo(Outbound outbound) {

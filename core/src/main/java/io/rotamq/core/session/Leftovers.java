@@ -3,17 +3,21 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.Outbound.Stage;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
 import io.rotamq.core.share.Pending;
-import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,17 +30,19 @@ import org.jspecify.annotations.Nullable;
 final class Leftovers {
     private final Session session;
     private final SessionPort port;
+    private final SessionState state;
     private final Inflight inflight;
     private final SendQueue queue;
 
     /** What waited when another node was sent all; null unless that node may have it. */
     private @Nullable Set<Waiting> packed;
 
-    Leftovers(Session session, SessionPort port, Inflight inflight, SendQueue queue) {
+    Leftovers(Session session, SessionPort port, SessionState state) {
         this.session = session;
         this.port = port;
-        this.inflight = inflight;
-        this.queue = queue;
+        this.state = state;
+        this.inflight = state.inflight;
+        this.queue = state.queue;
     }
 
     /** After the connection broke: unacknowledged QoS 1 of groups may go to other members. */
@@ -84,10 +90,15 @@ final class Leftovers {
         if (!queue.hasShares()) {
             return;
         }
-        for (Waiting waiting : queue.removeAll(w -> w.member() != null && whose.test(w.member()))) {
+        for (Waiting waiting :
+                dequeue(w -> w.member() != null && whose.test(w.member()), Fate.RETURNED)) {
             Member member = Objects.requireNonNull(waiting.member());
             returns.add(member, pending(waiting));
         }
+    }
+
+    private List<Waiting> dequeue(Predicate<Waiting> which, Fate fate) {
+        return state.execute(Handlers.dequeue(state, which, fate));
     }
 
     /** The member unsubscribed: what it was not sent goes back to the group. */
@@ -115,10 +126,10 @@ final class Leftovers {
     /** That node has it: nothing of it is given back, and nothing is lost. */
     void forgetPacked() {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
-            forget(o.hold, o.keep);
+            state.execute(new Change.Finished(o, Fate.OVER));
+            depart(o.hold);
         }
-        inflight.clear();
-        queue.removeAll(this::isPacked).forEach(each -> forget(each.hold(), each.keep()));
+        dequeue(this::isPacked, Fate.OVER).forEach(each -> depart(each.hold()));
         packed = null;
     }
 
@@ -132,28 +143,23 @@ final class Leftovers {
                 port.meter().count(Counter.CLUSTER_UNCERTAIN);
             }
         }
-        for (Waiting waiting : queue.removeAll(this::isPacked)) {
+        for (Waiting waiting :
+                dequeue(w -> isPacked(w) && (w.member() == null || w.qos() == 2), Fate.OVER)) {
             Member member = waiting.member();
             if (member == null) {
                 port.meter().drop(DropReason.UNCERTAIN);
-                letGo(waiting.keep());
-            } else if (waiting.qos() == 2) {
-                member.group().drop(DropReason.UNCERTAIN, port.meter());
-                over(waiting.hold(), waiting.keep());
             } else {
-                port.meter().count(Counter.CLUSTER_UNCERTAIN);
-                queue.restore(waiting);
+                member.group().drop(DropReason.UNCERTAIN, port.meter());
+                over(waiting.hold());
             }
         }
+        port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isPacked).size());
         packed = null;
     }
 
     /** Plain messages that wait go to the node that owns the session now. */
     void surrender(Packing packing) {
-        for (Waiting waiting : queue.removeAll(w -> w.member() == null)) {
-            packing.waiting(waiting);
-            port.drop(waiting.keep());
-        }
+        dequeue(w -> w.member() == null, Fate.OVER).forEach(packing::waiting);
     }
 
     /** What groups gave it after it was packed goes back to them. */
@@ -164,8 +170,7 @@ final class Leftovers {
     }
 
     /** A delivery goes on at another node. */
-    private void forget(@Nullable Hold hold, @Nullable Keep keep) {
-        port.drop(keep);
+    private void depart(@Nullable Hold hold) {
         if (hold != null) {
             port.depart(hold);
         }
@@ -178,15 +183,8 @@ final class Leftovers {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             end(o, returns);
         }
-        inflight.clear();
-        for (Waiting waiting : queue.removeAll(w -> true)) {
-            if (waiting.member() != null) {
-                returns.add(waiting.member(), pending(waiting));
-            } else {
-                port.meter().drop(DropReason.SESSION_ENDED);
-                letGo(waiting.keep());
-            }
-        }
+        returnQueued(_ -> true, returns);
+        port.meter().drop(DropReason.SESSION_ENDED, dequeue(_ -> true, Fate.OVER).size());
         returns.send();
     }
 
@@ -197,63 +195,75 @@ final class Leftovers {
     private void takeBackOffers() {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             Offer offer = o.offer;
-            if (offer == null || o.keep == null) {
-                continue;
-            }
-            Diary diary = session.diary();
-            if (offer.reclaim()) {
+            if (offer != null && o.keep != null && offer.reclaim()) {
                 o.offer = null;
-            } else if (diary != null) {
-                diary.sparesDeliveries();
+            } else if (offer != null) {
+                state.execute(new Change.Finished(o, Fate.TAKEN));
             }
         }
-    }
-
-    private void letGo(@Nullable Keep keep) {
-        Diary diary = session.diary();
-        if (keep != null && diary != null && !keep.isBacklog()) {
-            diary.letGo(keep);
-        } else {
-            port.drop(keep);
-        }
-    }
-
-    private Pending pending(Waiting waiting) {
-        return pending(waiting.message(), waiting.hold(), waiting.keep());
     }
 
     /** What goes back to its group is kept in the store by the group from now on. */
-    private Pending pending(Message message, @Nullable Hold hold, @Nullable Keep keep) {
-        Archive archive = port.archive();
-        return new Pending(message, null, hold, archive == null ? null : archive.toBacklog(keep));
+    private static Pending pending(Waiting waiting) {
+        Keep keep = waiting.keep();
+        return new Pending(
+                waiting.message(), null, waiting.hold(), keep == null ? null : keep.inBacklog());
     }
 
     /** A message that reached a member which cannot have it. */
     void giveBack(Member member, Waiting waiting) {
         member.tally().countRedispatched();
+        Archive archive = port.archive();
+        if (archive != null) {
+            archive.toBacklog(waiting.keep());
+        }
         port.giveBack(member.group(), List.of(pending(waiting)));
     }
 
     private void end(Outbound outbound, Returns returns) {
         Member member = outbound.member;
-        if (outbound.stage == Stage.RELEASED) {
-            over(outbound.hold, outbound.keep);
-        } else if (member == null) {
-            port.meter().drop(DropReason.SESSION_ENDED);
-            letGo(outbound.keep);
-        } else if (outbound.qos == 2) {
+        if (member != null && outbound.qos == 1) {
+            state.execute(new Change.Finished(outbound, Fate.RETURNED));
+            returns.add(member, pending(outbound.unsent()));
+            return;
+        }
+        state.execute(new Change.Finished(outbound, Fate.OVER));
+        if (outbound.stage == Stage.PUBLISHED && member != null) {
             // [MQTT-4.8.2-5]: it may have reached the client.
             member.group().drop(DropReason.QOS2_SESSION_ENDED, port.meter());
-            over(outbound.hold, outbound.keep);
-        } else if (outbound.offer == null) {
-            returns.add(member, pending(outbound.message, outbound.hold, outbound.keep));
+        } else if (outbound.stage == Stage.PUBLISHED) {
+            port.meter().drop(DropReason.SESSION_ENDED);
+        }
+        over(outbound.hold);
+    }
+
+    private void over(@Nullable Hold hold) {
+        if (hold != null) {
+            port.over(hold);
         }
     }
 
-    private void over(@Nullable Hold hold, @Nullable Keep keep) {
-        letGo(keep);
-        if (hold != null) {
-            port.over(hold);
+    /**
+     * What a session gives back to its groups at one time: each group gets its messages in one
+     * piece, so that nothing newer is given out between two of them. Used by the session's shard.
+     */
+    private static final class Returns {
+        private final SessionPort port;
+        private final Map<Group, List<Pending>> byGroup = new LinkedHashMap<>();
+
+        Returns(SessionPort port) {
+            this.port = port;
+        }
+
+        void add(Member member, Pending pending) {
+            if (pending.offer() == null) { // an offered one may yet be resumed by the member itself
+                member.tally().countRedispatched();
+            }
+            byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(pending);
+        }
+
+        void send() {
+            byGroup.forEach(port::giveBack);
         }
     }
 }

@@ -57,15 +57,19 @@ final class Outbound {
 
     @Nullable Outbound next;
 
-    Outbound(Waiting waiting, int packetId, boolean replayed) {
+    Outbound(Waiting waiting, @Nullable Keep keep, int packetId, boolean replayed) {
         this.message = waiting.message();
         this.grant = waiting.grant();
         this.member = waiting.member();
         this.hold = waiting.hold();
-        this.keep = waiting.keep();
+        this.keep = keep;
         this.qos = waiting.qos();
         this.packetId = packetId;
         this.replayed = replayed;
         this.retain = replayed || (grant.retainAsPublished() && message.publish().retain());
+    }
+
+    Waiting unsent() {
+        return new Waiting(message, grant, member, hold, keep);
     }
 }

@@ -1,13 +1,12 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.Keep;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.Outbound.Stage;
 import io.rotamq.core.session.SendQueue.Waiting;
-import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
@@ -34,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private final Session session;
     private final SessionPort port;
+    private final SessionState state;
     private final Credit credit;
     private final Inflight inflight;
     private final Wire wire;
@@ -45,36 +45,20 @@ final class Outbox {
     /** Of connections that are gone, while messages chosen for them are under way. */
     private final List<Fence> fences = new ArrayList<>(0);
 
-    Outbox(Session session, SessionPort port) {
+    Outbox(Session session, SessionPort port, SessionState state) {
+        this.state = state;
         this.session = session;
         this.port = port;
         this.credit = new Credit(session);
-        this.inflight = new Inflight(port.memory());
-        this.wire = new Wire(session, port, inflight, credit);
-        this.replays = new Replays(session, port, credit, wire);
-        this.queue =
-                new SendQueue(
-                        port.settings().sessions(),
-                        port.memory(),
-                        port.meter(),
-                        waiting -> wire.over(waiting.hold(), waiting.keep()));
-        this.leftovers = new Leftovers(session, port, inflight, queue);
+        this.inflight = state.inflight;
+        this.queue = state.queue;
+        this.wire = new Wire(session, port, state, credit);
+        this.replays = new Replays(state, port, credit, wire);
+        this.leftovers = new Leftovers(session, port, state);
     }
 
     Window window() {
         return credit.window();
-    }
-
-    int inflight() {
-        return inflight.size();
-    }
-
-    long bytes() {
-        return inflight.bytes() + queue.bytes();
-    }
-
-    int queued() {
-        return queue.size();
     }
 
     void attach(Connection to, int allowed) {
@@ -140,19 +124,30 @@ final class Outbox {
         }
     }
 
-    private Waiting owed(Message message, Grant grant) {
-        Diary diary = session.diary();
-        Keep keep = diary == null ? null : diary.owe(message, "");
-        return new Waiting(message, grant, null, null, keep);
+    private static Waiting owed(Message message, Grant grant) {
+        return new Waiting(message, grant, null, null, null);
     }
 
     private void await(Waiting waiting) {
-        Diary diary = session.diary();
-        if (diary != null) {
-            diary.waits(waiting);
+        if (!port.memory().hasRoomFor(waiting.message().size())) {
+            wire.drop(DropReason.MEMORY, waiting.member());
+            wire.over(waiting);
+            return;
         }
-        queue.add(waiting);
+        state.execute(Handlers.queue(state, waiting));
+        drop(queue.overflow(), DropReason.QUEUE_FULL);
         watch();
+    }
+
+    private void drop(List<Waiting> deliveries, DropReason reason) {
+        if (deliveries.isEmpty()) {
+            return;
+        }
+        state.execute(new Change.Dequeued(deliveries, Fate.OVER));
+        for (Waiting each : deliveries) {
+            wire.drop(reason, each.member());
+            wire.over(each.hold());
+        }
     }
 
     private void plainAtMostOnce(@Nullable Connection to, Message message, Grant grant) {
@@ -161,7 +156,7 @@ final class Outbox {
         } else if (!to.isWritable()) {
             port.meter().drop(DropReason.SLOW_READER);
         } else {
-            wire.send(to, new Waiting(message, grant, null, null, null), false);
+            wire.send(to, owed(message, grant), false);
         }
     }
 
@@ -182,30 +177,14 @@ final class Outbox {
                 regain(epoch);
             }
         } else if (to != null && epoch == window().epoch()) {
-            sendShared(to, adopted(member, next));
+            sendShared(to, next);
         } else if (counted && (to != null ? member.mayBeKeptFor() : member.keepsTurn())) {
             // Its client is away, or came back just now, be it for a session that ends with it.
-            await(adopted(member, next));
+            await(next);
             pump();
         } else {
             leftovers.giveBack(member, next);
         }
-    }
-
-    /**
-     * A durable session keeps the message from now on; for another the backlog of the group does.
-     */
-    private Waiting adopted(Member member, Waiting next) {
-        Diary diary = session.diary();
-        Archive archive = port.archive();
-        boolean unstored = diary == null && next.keep() == null;
-        if (archive == null || unstored || next.qos() == 0) {
-            return next;
-        }
-        return next.keptBy(
-                diary == null
-                        ? archive.toBacklog(next.keep())
-                        : diary.adopt(next, member.group().toString()));
     }
 
     private void sendShared(Connection to, Waiting next) {
@@ -241,55 +220,43 @@ final class Outbox {
         }
     }
 
-    /** Who has taken it rests on its record here until there is one of theirs. */
     private void removeTaken(Outbound outbound) {
-        Diary diary = session.diary();
-        if (diary != null && outbound.keep != null) {
-            diary.sparesDeliveries();
-        }
-        inflight.remove(outbound);
+        state.execute(new Change.Finished(outbound, Fate.TAKEN));
         if (outbound.member != null) {
             outbound.member.tally().countRedispatched();
         }
     }
 
     void puback(int packetId, ReasonCode reasonCode) {
-        Outbound outbound = inflight.get(packetId);
-        if (outbound == null || outbound.qos != 1) {
-            port.meter().count(Counter.LATE_ACKS);
-        } else {
-            finish(outbound, reasonCode);
-        }
+        finish(Handlers.puback(state, packetId), reasonCode);
     }
 
     void pubrec(int packetId, ReasonCode reasonCode) {
-        Outbound outbound = inflight.get(packetId);
         Connection to = wire.connection();
         if (to == null) {
             return;
         }
-        if (outbound == null || outbound.qos != 2) {
+        Decision<Outbound> decision = Handlers.pubrec(state, packetId, reasonCode);
+        if (decision == null) {
             port.meter().count(Counter.LATE_ACKS);
             to.send(new Pubrel(packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, Details.NONE));
-        } else if (reasonCode.isError() && outbound.stage == Stage.PUBLISHED) {
-            finish(outbound, reasonCode);
+        } else if (decision.change() instanceof Change.Received) {
+            wire.release(to, state.execute(decision));
         } else {
-            wire.release(to, outbound);
+            finish(decision, reasonCode);
         }
     }
 
     void pubcomp(int packetId) {
-        Outbound outbound = inflight.get(packetId);
-        if (outbound == null || outbound.stage != Stage.RELEASED) {
-            port.meter().count(Counter.LATE_ACKS);
-        } else {
-            finish(outbound, ReasonCode.SUCCESS);
-        }
+        finish(Handlers.pubcomp(state, packetId), ReasonCode.SUCCESS);
     }
 
-    /** A negative acknowledgement discards the message, for the group too [MQTT-4.8.2-6]. */
-    private void finish(Outbound outbound, ReasonCode reasonCode) {
-        inflight.remove(outbound);
+    private void finish(@Nullable Decision<Outbound> decision, ReasonCode reasonCode) {
+        if (decision == null) {
+            port.meter().count(Counter.LATE_ACKS);
+            return;
+        }
+        Outbound outbound = state.execute(decision);
         count(outbound.member, reasonCode);
         if (wire.isWronglyBlocked()) {
             session.writable();
@@ -297,7 +264,7 @@ final class Outbox {
         if (outbound.credited) {
             credit();
         }
-        wire.over(outbound.hold, outbound.keep);
+        wire.over(outbound.hold);
     }
 
     private void count(@Nullable Member member, ReasonCode reasonCode) {
@@ -377,10 +344,7 @@ final class Outbox {
             wire.resend(to, resends.remove());
         }
         while (resends.isEmpty() && hasNext() && credit.take()) {
-            Waiting waiting = queue.poll();
-            if (waiting != null) {
-                sendFirst(to, waiting);
-            }
+            sendFirst(to, queue.first());
         }
         boolean replaying = true;
         while (replaying && !isWaiting() && !replays.isEmpty()) {
@@ -396,13 +360,15 @@ final class Outbox {
 
     private void dropOld() {
         if (queue.hasAgeBound() && !queue.isEmpty()) {
-            queue.dropOld(port.now());
+            drop(queue.tooOld(port.now()), DropReason.QUEUED_TOO_LONG);
         }
     }
 
     /** Drops what may not wait any more; true if more may follow. */
     boolean purge(long now) {
-        return queue.purge(now);
+        drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
+        drop(queue.expired(now), DropReason.EXPIRED);
+        return queue.staysWatched();
     }
 
     /** After something was put into the queue. */
@@ -443,8 +409,8 @@ final class Outbox {
     }
 
     /** What puts deliveries here that were stored or packed. */
-    Restoration restoration(SubscriptionBook subscriptions, @Nullable Diary diary) {
-        return new Restoration(port, subscriptions, diary, inflight, queue, replays);
+    Restoration restoration() {
+        return new Restoration(port, state, replays);
     }
 
     /** A message has become safe that something waits for. */

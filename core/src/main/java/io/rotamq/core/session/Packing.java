@@ -10,7 +10,6 @@ import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.session.SendQueue.Waiting;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
@@ -51,7 +50,7 @@ final class Packing {
         add(
                 outbound.message,
                 Diary.terms(outbound.grant, outbound.replayed),
-                group(outbound.member),
+                Diary.group(outbound.member),
                 stage,
                 outbound.packetId);
     }
@@ -60,13 +59,9 @@ final class Packing {
         add(
                 waiting.message(),
                 Diary.terms(waiting.grant(), false),
-                group(waiting.member()),
+                Diary.group(waiting.member()),
                 DeliveryRecord.Stage.WAITING,
                 0);
-    }
-
-    private static String group(@Nullable Member member) {
-        return member == null ? "" : member.group().toString();
     }
 
     private void add(

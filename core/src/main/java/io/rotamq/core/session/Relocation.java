@@ -2,11 +2,10 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.Custody;
-import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Relocation {
     private final Session session;
     private final SessionPort port;
+    private final SessionState state;
     private final SubscriptionBook subscriptions;
     private final Outbox outbox;
     private final LongSupplier generations;
@@ -35,47 +35,40 @@ public final class Relocation {
     /**
      * @param generations gives numbers to subscriptions
      */
-    Relocation(
-            Session session,
-            SessionPort port,
-            SubscriptionBook subscriptions,
-            Outbox outbox,
-            LongSupplier generations) {
+    Relocation(Session session, SessionPort port, Outbox outbox, LongSupplier generations) {
         this.generations = generations;
         this.session = session;
         this.port = port;
-        this.subscriptions = subscriptions;
+        this.state = session.state();
+        this.subscriptions = state.subscriptions;
         this.outbox = outbox;
     }
 
     /** Roughly what its messages have. */
     public long bytes() {
-        return outbox.bytes();
+        return state.inflight.bytes() + state.queue.bytes();
     }
 
     /**
      * What another node needs to go on with the session: nothing changes by that. Its client is
      * away.
      *
-     * @param away since when
      * @param will that is still to be published
      * @param horizon of each series of messages, the last that this node has had
      */
-    public Luggage pack(Clock clock, long away, @Nullable Will will, List<Long> horizon) {
+    public Luggage pack(Clock clock, @Nullable Will will, List<Long> horizon) {
         Packing packing = new Packing(session.clientId(), clock);
         subscriptions.values().forEach(packing::subscription);
         session.inbound().all().forEach(packing::inbound);
         outbox.pack(packing);
         Meeting known = session.meeting == null ? new Meeting(port.now()) : session.meeting;
-        return packing.session(session.expiryInterval(), away, will, known.past(horizon));
+        return packing.session(
+                session.expiryInterval(), state.record().away(), will, known.past(horizon));
     }
 
-    /** Whether another node may have all that it holds now; its next record says so. */
-    public void custody(Custody custody) {
-        Diary diary = session.diary();
-        if (diary != null) {
-            diary.custody(custody);
-        }
+    /** Whether another node may have all that it holds now, and the will that waits. */
+    public void custody(Custody custody, @Nullable Will will) {
+        state.custody(custody, will);
         if (custody == Custody.HERE) {
             outbox.leftovers().unpacked();
         }
@@ -83,7 +76,7 @@ public final class Relocation {
 
     /** The process before this one has sent all that it holds to another node. */
     public void wasOffered() {
-        custody(Custody.OFFERED);
+
         outbox.leftovers().packed();
     }
 
@@ -112,26 +105,21 @@ public final class Relocation {
     }
 
     /**
-     * Goes on with a session that another node packed; this one is new, and has its expiry.
+     * Goes on with a session that another node packed; this one is new.
      *
      * @param arrivals orders messages on this shard
      */
     public void unpack(Luggage luggage, Clock clock, LongSupplier arrivals) {
         Map<Long, Message> messages = messages(luggage, clock, arrivals);
         meeting().resume(luggage.past());
-        for (SubscriptionRecord record : luggage.subscriptions()) {
-            subscriptions.restore(record, generations.getAsLong());
-            Subscription made = subscriptions.get(record.filter());
-            Diary diary = session.diary();
-            if (made != null && diary != null) {
-                diary.subscribed(made);
-            }
-        }
-        for (InboundRecord record : luggage.inbound()) {
-            session.inbound().own(record.packetId());
-            session.inbound().recordOwned(record.packetId());
-        }
+        SessionRecord there = luggage.session();
+        Change described =
+                Handlers.describe(state, there.expiry(), there.away(), there.will(), Custody.HERE);
+        state.replay(described);
         Restoration restoration = session.restoration();
+        luggage.subscriptions()
+                .forEach(record -> restoration.unpack(record, generations.getAsLong()));
+        luggage.inbound().forEach(record -> session.inbound().recordOwned(record.packetId()));
         for (DeliveryRecord record : luggage.deliveries()) {
             Message message = messages.get(record.message());
             if (message != null) {
@@ -141,6 +129,9 @@ public final class Relocation {
                 }
             }
         }
+        // Written last: the records may go in several batches, and a crash must not leave half a
+        // session.
+        state.execute(described);
         outbox.watch();
     }
 

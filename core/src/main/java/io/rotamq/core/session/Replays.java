@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
+import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -17,10 +18,10 @@ final class Replays {
     private final SessionPort port;
     private final Credit credit;
     private final Wire wire;
-    private final Session session;
+    private final SessionState state;
 
-    Replays(Session session, SessionPort port, Credit credit, Wire wire) {
-        this.session = session;
+    Replays(SessionState state, SessionPort port, Credit credit, Wire wire) {
+        this.state = state;
         this.port = port;
         this.credit = credit;
         this.wire = wire;
@@ -39,7 +40,7 @@ final class Replays {
             // A client that subscribes again and again and takes nothing: one for each filter.
             stop(filter);
         }
-        replays.add(new RetainedReplay(filter, retained, grant));
+        replays.add(new RetainedReplay(filter, retained, grant, false));
     }
 
     /** The subscription is no more [MQTT-3.10.4-2]. */
@@ -48,7 +49,7 @@ final class Replays {
                 replay -> {
                     boolean stops = replay.filter().equals(filter);
                     if (stops) {
-                        replay.end(session.diary());
+                        state.execute(new Change.RetainedOver(replay));
                     }
                     return stops;
                 });
@@ -61,9 +62,13 @@ final class Replays {
 
     /** What is left by now is to outlive the process. */
     void record() {
-        Diary diary = session.diary();
-        if (diary != null) {
-            replays.forEach(replay -> replay.record(diary));
+        if (!state.diary.isDurable()) {
+            return;
+        }
+        for (RetainedReplay replay : replays) {
+            if (replay.number() == 0 && replay.grant().qos() > 0) {
+                state.execute(new Change.RetainedOwed(replay, state.diary.nextNumber()));
+            }
         }
     }
 
@@ -78,7 +83,7 @@ final class Replays {
         Message message = replay.peek(port.now());
         if (message == null) {
             replays.removeFirst();
-            replay.end(session.diary());
+            state.execute(new Change.RetainedOver(replay));
             return true;
         }
         boolean counted = replay.grant().qosOf(message) > 0;
@@ -87,10 +92,9 @@ final class Replays {
             return false;
         }
         replay.pass();
-        wire.replay(to, message, replay.grant());
-        Diary diary = session.diary();
-        if (counted && diary != null) {
-            replay.sent(diary, message.topic());
+        wire.send(to, new Waiting(message, replay.grant(), null, null, null), true);
+        if (counted && state.diary.isDurable()) {
+            state.execute(new Change.RetainedSent(replay, message.topic()));
         }
         return true;
     }

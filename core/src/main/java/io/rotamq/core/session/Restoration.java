@@ -3,10 +3,11 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.ReplayRecord;
+import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.index.Replay;
-import io.rotamq.core.session.Outbound.Stage;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
@@ -17,40 +18,55 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the deliveries of a session that was stored, or comes from another node, where they were: in
- * flight under their identifiers [MQTT-4.4.0-1], or waiting. Owned by the session's shard, which
- * does not work yet when a store is read.
+ * Reads records as the {@linkplain Change changes} that wrote them: those of the store are
+ * replayed, those of another node executed. So deliveries are in flight under their identifiers
+ * again [MQTT-4.4.0-1]. Owned by the session's shard, which does not work yet when a store is read.
  */
 public final class Restoration {
     private final SessionPort port;
-    private final SubscriptionBook subscriptions;
-    private final @Nullable Diary diary;
-    private final Inflight inflight;
-    private final SendQueue queue;
+    private final SessionState state;
     private final Replays replays;
     private @Nullable Grant latest;
 
-    Restoration(
-            SessionPort port,
-            SubscriptionBook subscriptions,
-            @Nullable Diary diary,
-            Inflight inflight,
-            SendQueue queue,
-            Replays replays) {
+    Restoration(SessionPort port, SessionState state, Replays replays) {
         this.port = port;
-        this.subscriptions = subscriptions;
-        this.diary = diary;
-        this.inflight = inflight;
-        this.queue = queue;
+        this.state = state;
         this.replays = replays;
+    }
+
+    /** The session as it was stored; before all else. */
+    public void restore(SessionRecord record) {
+        state.replay(new Change.Described(record));
     }
 
     /** A subscription as it was stored; in the order in which they were made. */
     public void restore(SubscriptionRecord record) {
-        subscriptions.restore(record);
+        state.replay(joined(record));
+    }
+
+    /** A subscription that another node packed: it is a new one here. */
+    void unpack(SubscriptionRecord there, long generation) {
+        state.execute(
+                joined(
+                        new SubscriptionRecord(
+                                state.record().id(),
+                                there.filter(),
+                                there.options(),
+                                there.identifier(),
+                                generation,
+                                generation,
+                                there.keys())));
+    }
+
+    private Change joined(SubscriptionRecord record) {
+        if (state.subscriptions.isBeyond(record.filter())) {
+            port.meter().count(Counter.SUBSCRIPTIONS_BEYOND);
+        }
+        return new Change.Joined(record);
     }
 
     /**
@@ -62,51 +78,35 @@ public final class Restoration {
      */
     public boolean replay(ReplayRecord record, Replay<Message> retained, Set<TopicName> passed) {
         SubscriptionFilter filter = record.filter();
-        Subscription subscription = filter == null ? null : subscriptions.get(filter);
-        if (filter == null || subscription == null || diary == null) {
+        Subscription subscription = filter == null ? null : state.subscriptions.get(filter);
+        if (filter == null || subscription == null) {
             return false;
         }
-        diary.replaysFound();
-        replays.restore(
-                new RetainedReplay(
-                        filter, retained, subscription.grant(), record.number(), passed));
+        RetainedReplay messages = new RetainedReplay(filter, retained, subscription.grant(), true);
+        passed.forEach(topic -> state.replay(new Change.RetainedSent(messages, topic)));
+        state.replay(new Change.RetainedOwed(messages, record.number()));
+        replays.restore(messages);
         return true;
     }
 
     /** A delivery as it was stored; in their order, after all subscriptions of all sessions. */
     public void restore(DeliveryRecord record, Message message) {
         Stored stored = Objects.requireNonNull(message.stored());
-        Keep keep = Objects.requireNonNull(diary).found(record, stored);
+        stored.restored();
+        Keep keep = new Keep(stored, record.session(), record.sequence(), record.group());
         Grant grant = sameOrNew(record.terms());
         Member member = member(record.group(), grant);
         Hold hold = member == null ? null : member.group().restoreHold(message);
-        Waiting waiting = new Waiting(message, grant, member, hold, keep);
-        if (record.stage() == DeliveryRecord.Stage.WAITING) {
-            queue.restore(waiting);
-        } else {
-            place(record, waiting);
-        }
+        changes(record, new Waiting(message, grant, member, hold, keep), state::replay);
     }
 
     /** A delivery that another node packed; in their order. */
     void unpack(DeliveryRecord record, Message message) {
         Grant grant = grant(record.terms());
         Member member = member(record.group(), grant);
-        String group = member == null ? "" : record.group();
-        Keep keep = diary == null || grant.qosOf(message) == 0 ? null : diary.owe(message, group);
-        boolean waits = record.stage() == DeliveryRecord.Stage.WAITING;
-        Keep inTurn = keep == null || diary == null || waits ? keep : diary.inTurn(keep);
         Hold hold = member == null ? null : port.adopt(member.group(), message);
-        Waiting waiting = new Waiting(message, grant, member, hold, inTurn);
-        if (waits) {
-            queue.restore(waiting);
-        }
-        Outbound outbound = waits ? null : place(record, waiting);
-        if (diary != null && outbound != null) {
-            diary.exchange(outbound, record.stage());
-        } else if (diary != null) {
-            diary.waits(waiting);
-        }
+        Waiting waiting = new Waiting(message, grant, member, hold, null);
+        changes(record, waiting.keptBy(state.diary.place(waiting)), state::execute);
     }
 
     /** As a rule the grant of the delivery before: many wait under the same one. */
@@ -134,33 +134,18 @@ public final class Restoration {
                 terms.generations());
     }
 
-    /** In flight, as far as it was. */
-    private Outbound place(DeliveryRecord record, Waiting waiting) {
-        Outbound outbound = new Outbound(waiting, record.packetId(), record.terms().replayed());
-        outbound.sent = true;
-        if (record.stage() == DeliveryRecord.Stage.RELEASED) {
-            outbound.stage = Stage.RELEASED;
+    /** Those that bring a delivery as far as it was. */
+    private static void changes(DeliveryRecord record, Waiting waiting, Consumer<Change> sink) {
+        if (record.stage() == DeliveryRecord.Stage.WAITING) {
+            sink.accept(new Change.Queued(waiting, null));
+            return;
         }
-        evict(record.packetId());
-        inflight.restore(outbound);
-        return outbound;
-    }
-
-    /**
-     * An identifier is used again as soon as another member has the message that it stood for; if
-     * that was not written down, the later delivery is the one that the client knows by it.
-     */
-    private void evict(int packetId) {
-        Outbound earlier = inflight.get(packetId);
-        if (earlier != null) {
-            inflight.remove(earlier);
-            queue.restore(
-                    new Waiting(
-                            earlier.message,
-                            earlier.grant,
-                            earlier.member,
-                            earlier.hold,
-                            earlier.keep));
+        Outbound outbound =
+                new Outbound(waiting, waiting.keep(), record.packetId(), record.terms().replayed());
+        outbound.sent = true;
+        sink.accept(new Change.Sent(outbound, null, false));
+        if (record.stage() == DeliveryRecord.Stage.RELEASED) {
+            sink.accept(new Change.Received(outbound));
         }
     }
 
@@ -170,6 +155,6 @@ public final class Restoration {
      */
     private @Nullable Member member(String group, Grant grant) {
         SubscriptionFilter filter = group.isEmpty() ? null : SubscriptionFilter.parse(group);
-        return filter == null ? null : subscriptions.memberOrFormer(filter, grant);
+        return filter == null ? null : state.subscriptions.memberOrFormer(filter, grant);
     }
 }

@@ -5,8 +5,7 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,36 +14,24 @@ final class RetainedReplay {
     private final SubscriptionFilter filter;
     private final Replay<Message> messages;
     private final Grant grant;
-    private final @Nullable Set<TopicName> before;
+
+    /** Whether it began before the process did. */
+    private final boolean resumed;
+
     private @Nullable Message next;
 
     /** Of its records in the store; 0 while it has none. */
     private long number;
 
-    /** What was sent while it had none. */
-    private List<TopicName> sent = List.of();
+    /** What was sent before it got its number in this process. */
+    private final Set<TopicName> passed = new LinkedHashSet<>();
 
-    RetainedReplay(SubscriptionFilter filter, Replay<Message> messages, Grant grant) {
-        this(filter, messages, grant, 0, null);
-    }
-
-    /**
-     * A replay that may have begun before the process did.
-     *
-     * @param number of its records; 0 for none
-     * @param before the topics whose messages were sent then; null if it begins now
-     */
     RetainedReplay(
-            SubscriptionFilter filter,
-            Replay<Message> messages,
-            Grant grant,
-            long number,
-            @Nullable Set<TopicName> before) {
+            SubscriptionFilter filter, Replay<Message> messages, Grant grant, boolean resumed) {
         this.filter = filter;
         this.messages = messages;
         this.grant = grant;
-        this.number = number;
-        this.before = before;
+        this.resumed = resumed;
     }
 
     /** Of the subscription that asked for it. */
@@ -72,7 +59,7 @@ final class RetainedReplay {
     }
 
     private boolean wasSent(Message message) {
-        return before != null && (grant.qosOf(message) == 0 || before.contains(message.topic()));
+        return resumed && (grant.qosOf(message) == 0 || passed.contains(message.topic()));
     }
 
     void pass() {
@@ -80,28 +67,21 @@ final class RetainedReplay {
     }
 
     /** A message was sent at QoS 1 or 2. */
-    void sent(Diary diary, TopicName topic) {
-        if (number != 0) {
-            diary.replayPassed(number, topic);
-        } else {
-            sent = sent.isEmpty() ? new ArrayList<>() : sent;
-            sent.add(topic);
+    void sent(TopicName topic) {
+        if (number == 0) {
+            passed.add(topic);
         }
     }
 
-    /** It takes longer than one turn: what is left is to outlive the process. */
-    void record(Diary diary) {
-        if (number == 0 && grant.qos() > 0) {
-            number = diary.replayBegins(filter);
-            sent.forEach(topic -> diary.replayPassed(number, topic));
-            sent = List.of();
-        }
+    Set<TopicName> passed() {
+        return passed;
     }
 
-    /** It is over, or not wanted any more. */
-    void end(@Nullable Diary diary) {
-        if (number != 0 && diary != null) {
-            diary.replayEnds(number);
-        }
+    long number() {
+        return number;
+    }
+
+    void recordedAs(long records) {
+        number = records;
     }
 }

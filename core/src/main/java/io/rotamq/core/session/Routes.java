@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * every later match when the call returns, so that SUBACK may leave.
  */
 public final class Routes {
+    /** Held from the question whether a group has a place until that is taken. */
+    final Object admission = new Object();
+
     private final TopicTrie<Route> trie;
     private final AtomicLong generations = new AtomicLong();
 
@@ -123,20 +126,9 @@ public final class Routes {
         trie.update(filter, route -> route == null ? null : route.withoutPeer(slot));
     }
 
-    /**
-     * Makes the session a member, creating the group with its first one; null if the group takes no
-     * more.
-     */
-    @Nullable Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
-        boolean[] joined = new boolean[1];
-        Member member =
-                with(
-                        filter,
-                        group -> member(group, session, grant, keys),
-                        made -> joined[0] = made.group().join(made));
-        if (!joined[0]) {
-            return null;
-        }
+    /** Makes the session a member, creating the group with its first one. */
+    Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
+        Member member = admit(filter, session, grant, keys, made -> made.group().join(made));
         announcer.present(member);
         return member;
     }
@@ -164,17 +156,6 @@ public final class Routes {
     /** Its connection came or went, or its client subscribed again. */
     void changed(Member member) {
         announcer.present(member);
-    }
-
-    /** The same for a subscription that was made before: its group takes it in any case. */
-    Member rejoin(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
-        Member member =
-                with(
-                        filter,
-                        group -> member(group, session, grant, keys),
-                        made -> made.group().rejoin(made));
-        announcer.present(member);
-        return member;
     }
 
     /** How the group behaves, or would behave. */

@@ -2,9 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -12,7 +10,9 @@ import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +26,7 @@ final class SendQueue {
     private final Deque<Waiting> queue = new ArrayDeque<>(0);
     private final CoreSettings.Sessions bounds;
     private final MemoryBudget memory;
-    private final Meter meter;
-    private final Consumer<Waiting> over;
+
     private long bytes;
 
     /** Of these, those that a group chose the session for. */
@@ -38,18 +37,9 @@ final class SendQueue {
 
     private boolean isWatched;
 
-    /**
-     * @param over told of each delivery that ends here
-     */
-    SendQueue(
-            CoreSettings.Sessions bounds,
-            MemoryBudget memory,
-            Meter meter,
-            Consumer<Waiting> over) {
+    SendQueue(CoreSettings.Sessions bounds, MemoryBudget memory) {
         this.bounds = bounds;
         this.memory = memory;
-        this.meter = meter;
-        this.over = over;
     }
 
     /**
@@ -68,7 +58,9 @@ final class SendQueue {
         }
 
         Waiting keptBy(@Nullable Keep other) {
-            return new Waiting(message, grant, member, hold, other);
+            return Objects.equals(keep, other)
+                    ? this
+                    : new Waiting(message, grant, member, hold, other);
         }
     }
 
@@ -89,42 +81,45 @@ final class SendQueue {
         return queue.size();
     }
 
-    void add(Waiting waiting) {
-        if (!memory.reserve(waiting.message().size())) {
-            drop(waiting, DropReason.MEMORY);
-            return;
+    /** What has to go, now that another has been added. */
+    List<Waiting> overflow() {
+        if (!exceeds(queue.size(), bytes)) {
+            return List.of();
         }
-        append(waiting);
-        boolean oldestGoes = bounds.dropOldest() && waiting.member() == null;
-        while (queue.size() > bounds.maximumQueued() || bytes > bounds.maximumQueuedBytes()) {
-            Waiting goes = oldestGoes ? queue.removeFirst() : queue.removeLast();
-            forget(goes);
-            drop(goes, DropReason.QUEUE_FULL);
+        boolean oldestGoes = bounds.dropOldest() && queue.getLast().member() == null;
+        Iterator<Waiting> next = oldestGoes ? queue.iterator() : queue.descendingIterator();
+        List<Waiting> going = new ArrayList<>(1);
+        for (long left = bytes;
+                exceeds(queue.size() - going.size(), left);
+                left -= going.getLast().message().size()) {
+            going.add(next.next());
         }
+        return oldestGoes ? going : going.reversed();
     }
 
-    /** Drops from the head what has waited for longer than it may; time spent down counts. */
-    void dropOld(long now) {
-        if (!hasAgeBound()) {
-            return;
-        }
-        for (Waiting first = queue.peek();
-                first != null && first.message().age(now) > bounds.maximumQueuedAge();
-                first = queue.peek()) {
-            queue.remove();
-            forget(first);
-            drop(first, DropReason.QUEUED_TOO_LONG);
-        }
+    private boolean exceeds(int messages, long size) {
+        return messages > bounds.maximumQueued() || size > bounds.maximumQueuedBytes();
     }
 
-    /** Drops what is too old, and what expired, wherever it stands; true if more may follow. */
-    boolean purge(long now) {
-        dropOld(now);
-        if (expiring > 0) {
-            for (Waiting dead : removeAll(waiting -> waiting.message().isExpired(now))) {
-                drop(dead, DropReason.EXPIRED);
-            }
+    /** What has waited at the head for longer than it may; time spent down counts. */
+    List<Waiting> tooOld(long now) {
+        if (!hasAgeBound() || queue.isEmpty() || !isTooOld(queue.getFirst(), now)) {
+            return List.of();
         }
+        return queue.stream().takeWhile(each -> isTooOld(each, now)).toList();
+    }
+
+    private boolean isTooOld(Waiting waiting, long now) {
+        return waiting.message().age(now) > bounds.maximumQueuedAge();
+    }
+
+    /** Wherever it stands. */
+    List<Waiting> expired(long now) {
+        return expiring == 0 ? List.of() : select(each -> each.message().isExpired(now));
+    }
+
+    /** After a purge: true if more may follow. */
+    boolean staysWatched() {
         isWatched = mayBePurged();
         return isWatched;
     }
@@ -145,13 +140,9 @@ final class SendQueue {
         return bounds.maximumQueuedAge() > 0;
     }
 
-    /** What waited when the process ended waits again, whatever the bounds are now. */
-    void restore(Waiting waiting) {
+    /** Whatever the bounds. */
+    void add(Waiting waiting) {
         memory.charge(waiting.message().size());
-        append(waiting);
-    }
-
-    private void append(Waiting waiting) {
         queue.add(waiting);
         shares += waiting.member() == null ? 0 : 1;
         expiring += waiting.message().expires() ? 1 : 0;
@@ -162,36 +153,45 @@ final class SendQueue {
         queue.forEach(sink);
     }
 
-    @Nullable Waiting poll() {
-        Waiting first = queue.poll();
-        if (first != null) {
-            forget(first);
-        }
-        return first;
+    Waiting first() {
+        return queue.getFirst();
     }
 
-    /** Takes out what a predicate says, in order. */
-    List<Waiting> removeAll(Predicate<Waiting> which) {
-        List<Waiting> removed = new ArrayList<>();
-        queue.removeIf(
-                waiting -> {
-                    boolean goes = which.test(waiting);
-                    if (goes) {
-                        forget(waiting);
-                        removed.add(waiting);
-                    }
-                    return goes;
-                });
-        return removed;
+    boolean isFirst(Waiting waiting) {
+        return isSame(queue.peekFirst(), waiting);
     }
 
-    private void drop(Waiting waiting, DropReason reason) {
-        if (waiting.member() == null) {
-            meter.drop(reason);
-        } else {
-            waiting.member().group().drop(reason, meter);
+    @SuppressWarnings("ReferenceEquality") // a message may be owed twice on the same terms
+    private static boolean isSame(@Nullable Waiting one, Waiting other) {
+        return one == other;
+    }
+
+    /** What a predicate says, in order. */
+    List<Waiting> select(Predicate<Waiting> which) {
+        return queue.isEmpty() ? List.of() : queue.stream().filter(which).toList();
+    }
+
+    void removeFirst() {
+        forget(queue.removeFirst());
+    }
+
+    /**
+     * Takes out these, which stand in this order; at either end whatever the length of the queue.
+     */
+    void remove(List<Waiting> leaving) {
+        leaving.forEach(this::forget);
+        Deque<Waiting> left = new ArrayDeque<>(leaving);
+        while (!left.isEmpty() && isFirst(left.getFirst())) {
+            queue.removeFirst();
+            left.removeFirst();
         }
-        over.accept(waiting);
+        while (!left.isEmpty() && isSame(queue.peekLast(), left.getLast())) {
+            queue.removeLast();
+            left.removeLast();
+        }
+        if (!left.isEmpty()) {
+            queue.removeIf(each -> isSame(left.peek(), each) && left.poll() != null);
+        }
     }
 
     private void forget(Waiting waiting) {

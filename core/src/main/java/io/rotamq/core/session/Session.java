@@ -1,13 +1,11 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.Keep;
-import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.SendQueue.Waiting;
-import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
@@ -20,11 +18,9 @@ import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.SubscribeRequest;
-import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +39,10 @@ public final class Session implements Recipient {
     private final Routes routes;
     private final Footprint footprint;
     private final Outbox outbox;
+    private final SessionState state;
     private final SubscriptionBook subscriptions;
     private final Memberships memberships;
-    private final Inbound inbound = new Inbound(this);
+    private final Inbound inbound;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean online;
@@ -57,13 +54,6 @@ public final class Session implements Recipient {
 
     /** The connection, if its client limits the size of packets. */
     private volatile @Nullable Connection limited;
-
-    private long expiryInterval;
-
-    /** Null for a session that leaves nothing behind. */
-    private @Nullable Diary diary;
-
-    private boolean ended;
 
     /** Null unless its client came from another node; set by {@link Relocation}. */
     @Nullable Meeting meeting;
@@ -79,7 +69,9 @@ public final class Session implements Recipient {
         this.routes = routes;
         this.footprint = footprint;
         this.subscriptions = new SubscriptionBook(this, port, routes, plain, footprint);
-        this.outbox = new Outbox(this, port);
+        this.state = new SessionState(this, port, subscriptions);
+        this.inbound = new Inbound(state);
+        this.outbox = new Outbox(this, port, state);
         this.memberships = new Memberships(this, subscriptions.values(), port, routes);
     }
 
@@ -126,57 +118,33 @@ public final class Session implements Recipient {
     }
 
     public boolean hasEnded() {
-        return ended;
+        return state.diary.isClosed();
     }
 
     /** Seconds that the session outlives its connection; {@link #NEVER} for ever. */
     public long expiryInterval() {
-        return expiryInterval;
+        return state.record().expiry();
     }
 
-    /**
-     * Changes the Session Expiry Interval, in seconds. A session that is durable stays so to its
-     * end, which may be near now.
-     */
-    public void expiryInterval(long seconds) {
-        expiryInterval = seconds;
+    void expiryChanged() {
         // Until its CONNACK may leave nothing is sent, and what comes is kept.
-        persistent = seconds > 0 || (diary != null && !online);
-        Archive archive = port.archive();
-        if (seconds > 0 && diary == null && archive != null) {
-            diary = new Diary(archive.numbers().next(), clientId, archive);
-            port.durableBegins();
-        }
+        persistent = expiryInterval() > 0 || (isDurable() && !online);
     }
 
     /** Whether it survives the process. */
     @Override
     public boolean isDurable() {
-        return diary != null;
+        return state.diary.isDurable();
     }
 
     /** By which the store knows a durable session, which no other has or had; else 0. */
     public long number() {
-        return diary == null ? 0 : diary.session();
+        return state.record().id();
     }
 
-    /**
-     * Writes down how a durable session is now.
-     *
-     * @param away since when its client is away, or {@link SessionRecord#CONNECTED}
-     * @param will that is still to be published
-     */
-    public void record(long away, @Nullable Will will) {
-        if (diary != null) {
-            diary.session(expiryInterval, away, will);
-        }
-    }
-
-    /** After its end: nothing is left of it in the store. */
-    public void erase() {
-        if (diary != null) {
-            diary.erase();
-        }
+    /** What outlives its connection. */
+    public SessionState state() {
+        return state;
     }
 
     /** The client's QoS 2 publishes that are the broker's. */
@@ -190,7 +158,7 @@ public final class Session implements Recipient {
 
     /** Deliveries in flight. */
     public int inflight() {
-        return outbox.inflight();
+        return state.inflight.size();
     }
 
     /** Drops what may not wait any more; true if more may follow. */
@@ -200,7 +168,7 @@ public final class Session implements Recipient {
 
     /** Deliveries that wait. */
     public int queued() {
-        return outbox.queued();
+        return state.queue.size();
     }
 
     /** What the client of a connection allows. */
@@ -217,7 +185,7 @@ public final class Session implements Recipient {
         attachment =
                 new Attachment(
                         connection.info().remoteAddress(), window, allowance.maximumPacketSize());
-        persistent = expiryInterval > 0;
+        persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;
         memberships.refresh();
@@ -264,11 +232,8 @@ public final class Session implements Recipient {
 
     /** The session is over: its groups get what others may deliver, the rest is counted. */
     public void end() {
-        ended = true;
+        state.execute(new Change.Ended());
         online = false;
-        if (diary != null) {
-            diary.ends();
-        }
         // Nothing is kept for it any more, neither what it gives back now.
         persistent = false;
         attachment = null;
@@ -277,13 +242,19 @@ public final class Session implements Recipient {
         Fence fence = outbox.announce(successions);
         outbox.end();
         outbox.close();
-        subscriptions.end();
-        if (diary != null) {
+        withdraw();
+        fence.lift();
+        port.meter().count(Counter.SESSIONS_ENDED);
+    }
+
+    /** Nothing comes for it any more. */
+    private void withdraw() {
+        List.copyOf(subscriptions.values())
+                .forEach(each -> state.execute(new Change.Left(each.filter())));
+        if (isDurable()) {
             port.durableEnds();
         }
-        fence.lift();
         footprint.end();
-        port.meter().count(Counter.SESSIONS_ENDED);
     }
 
     /** A message for its plain subscriptions. */
@@ -338,11 +309,6 @@ public final class Session implements Recipient {
         outbox.proceed();
     }
 
-    /** Null for a session that leaves nothing behind. */
-    @Nullable Diary diary() {
-        return diary;
-    }
-
     /** The socket has room again. */
     public void writable() {
         outbox.writable();
@@ -358,20 +324,8 @@ public final class Session implements Recipient {
         return subscriptions.get(filter);
     }
 
-    /** Whether there is memory for a subscription; it is charged until the subscription ends. */
-    public boolean affords(SubscriptionFilter filter) {
-        return subscriptions.get(filter) != null || footprint.add(filter);
-    }
-
-    /** A subscription that was afforded is not made after all. */
-    public void forgo(SubscriptionFilter filter) {
-        if (subscriptions.get(filter) == null) {
-            footprint.remove(filter);
-        }
-    }
-
     /**
-     * Adds or replaces a subscription that the session {@linkplain #affords affords}.
+     * Adds or replaces a subscription.
      *
      * @param keys routing keys that the session takes as a member of a group
      */
@@ -388,45 +342,31 @@ public final class Session implements Recipient {
                         options.retainAsPublished(),
                         identifier,
                         routes.nextGeneration());
-        Subscribed outcome = subscriptions.put(filter, grant, keys);
-        Subscription subscription = subscriptions.get(filter);
-        boolean made = outcome == Subscribed.NEW || outcome == Subscribed.REPLACED;
-        if (made && diary != null && subscription != null) {
-            diary.subscribed(subscription);
+        if (!filter.isShared()) {
+            return state.execute(Handlers.subscribe(state, filter, grant, keys));
         }
-        return outcome;
+        synchronized (routes.admission) {
+            return state.execute(Handlers.subscribe(state, filter, grant, keys));
+        }
     }
 
     /** How it goes on at another node, and how one of another node goes on here. */
     public Relocation relocation() {
-        return new Relocation(this, port, subscriptions, outbox, routes::nextGeneration);
+        return new Relocation(this, port, outbox, routes::nextGeneration);
     }
 
     /** It goes on at another node: nothing of it stays. */
     void leaveNode() {
-        ended = true;
+        state.execute(new Change.Ended());
         outbox.end();
-        subscriptions.end();
-        if (diary != null) {
-            port.durableEnds();
-            diary.ends();
-            diary.erase();
-        }
-        footprint.end();
+        withdraw();
+        state.erase();
         port.meter().count(Counter.SESSIONS_MOVED);
-    }
-
-    /** The session as it was stored. */
-    public void restore(SessionRecord record) {
-        expiryInterval = record.expiry();
-        persistent = record.expiry() > 0;
-        diary = new Diary(record.id(), clientId, Objects.requireNonNull(port.archive()));
-        port.durableBegins();
     }
 
     /** What puts in their place things that were stored or packed. */
     public Restoration restoration() {
-        return outbox.restoration(subscriptions, diary);
+        return outbox.restoration();
     }
 
     /**
@@ -437,7 +377,7 @@ public final class Session implements Recipient {
         Fence fence = outbox.announce(memberships.successions());
         outbox.watch();
         return () -> {
-            if (!ended) {
+            if (!hasEnded()) {
                 outbox.offerToGroups();
             }
             fence.lift();
@@ -446,21 +386,18 @@ public final class Session implements Recipient {
 
     /** Removes a subscription; false if there was none [MQTT-3.10.4-1]. */
     public boolean unsubscribe(SubscriptionFilter filter) {
-        Subscription subscription = subscriptions.remove(filter);
-        if (subscription == null) {
+        Decision<Subscription> decision = Handlers.unsubscribe(state, filter);
+        if (decision == null) {
             return false;
         }
-        if (diary != null) {
-            diary.unsubscribed(filter);
-        }
-        Member member = subscription.member();
+        Member member = decision.reply().member();
         if (member == null) {
-            subscriptions.leave(subscription);
+            state.execute(decision);
             outbox.stopReplay(filter);
         } else {
             Group group = member.group();
             Fence fence = outbox.announce(group.hasSuccession() ? List.of(group) : List.of());
-            subscriptions.leave(subscription);
+            state.execute(decision);
             outbox.leave(member);
             fence.lift();
         }

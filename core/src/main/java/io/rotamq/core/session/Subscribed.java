@@ -7,6 +7,6 @@ public enum Subscribed {
     REPLACED,
     /** The rules of the group allow no more members. */
     GROUP_FULL,
-    /** There is no memory for its key filters. */
+    /** There is no memory for it. */
     EXHAUSTED
 }

@@ -4,8 +4,8 @@ import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.index.Ranked;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +37,12 @@ public record Subscription(
      * @param number of the session
      */
     SubscriptionRecord record(long number) {
+        return record(
+                number, filter, grant, since, member == null ? KeyFilter.EVERY_KEY : member.keys());
+    }
+
+    static SubscriptionRecord record(
+            long number, SubscriptionFilter filter, Grant grant, long since, KeyFilter keys) {
         SubscriptionRecord.Options options =
                 new SubscriptionRecord.Options(
                         grant.qos(), grant.noLocal(), grant.retainAsPublished());
@@ -46,8 +52,8 @@ public record Subscription(
                 filter,
                 options,
                 identifiers.length == 0 ? 0 : identifiers[0],
-                generation(),
+                grant.generations()[0],
                 since,
-                member == null ? List.of() : member.keys().globs());
+                keys.globs());
     }
 }

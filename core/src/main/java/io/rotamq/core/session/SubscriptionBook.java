@@ -11,6 +11,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,59 +56,35 @@ final class SubscriptionBook {
         if (subscription != null) {
             return subscription.member();
         }
-        String shareName = filter.shareName();
-        Group group = shareName == null ? null : routes.group(shareName, filter.filter());
+        Group group = group(filter);
         return group == null ? null : group.former(session, grant);
     }
 
-    /** Adds or replaces a subscription whose filter is paid for. */
-    Subscribed put(SubscriptionFilter filter, Grant grant, KeyFilter keys) {
-        Subscription before = subscriptions.get(filter);
-        long since = before == null ? grant.generations()[0] : before.since();
-        return put(filter, grant, keys, since, before);
+    private @Nullable Group group(SubscriptionFilter filter) {
+        String shareName = filter.shareName();
+        return shareName == null ? null : routes.group(shareName, filter.filter());
     }
 
-    /** A subscription as it was stored. */
-    void restore(SubscriptionRecord record) {
-        restore(record, record.generation(), record.since());
+    /** Whether there is memory for a subscription, which may replace another. */
+    boolean affords(SubscriptionFilter filter, KeyFilter keys) {
+        return subscriptions.containsKey(filter)
+                ? footprint.affords(keys.size())
+                : footprint.affords(filter, keys.size());
     }
 
-    /** A subscription that another node packed: it is a new one here. */
-    void restore(SubscriptionRecord record, long generation) {
-        restore(record, generation, generation);
-    }
-
-    private void restore(SubscriptionRecord record, long generation, long since) {
-        SubscriptionRecord.Options options = record.options();
-        Grant grant =
-                Grant.of(
-                        options.qos(),
-                        options.noLocal(),
-                        options.retainAsPublished(),
-                        record.identifier(),
-                        generation);
-        SubscriptionFilter filter = record.filter();
-        KeyFilter keys = KeyFilter.of(record.keys());
-        if (isBeyond(filter)) {
-            port.meter().count(Counter.SUBSCRIPTIONS_BEYOND);
-        }
-        footprint.restore(filter);
-        Member member = null;
-        if (filter.isShared()) {
-            footprint.restore(keys.size());
-            member = routes.rejoin(filter, session, grant, keys);
-        }
-        enter(new Subscription(session, filter, grant, member, since), null);
+    /** Whether its group, if it has one, takes another member. */
+    boolean findsPlace(SubscriptionFilter filter) {
+        Group group = group(filter);
+        return group == null || group.hasPlaceFor(session.clientId());
     }
 
     /**
      * Whether the configuration would refuse the subscription if it were a new one. One that was
      * made stays: what its session is owed, and its group, is not lost by a bound that was lowered.
      */
-    private boolean isBeyond(SubscriptionFilter filter) {
+    boolean isBeyond(SubscriptionFilter filter) {
         CoreSettings settings = port.settings();
-        String shareName = filter.shareName();
-        Group group = shareName == null ? null : routes.group(shareName, filter.filter());
+        Group group = group(filter);
         return (filter.isShared() && !settings.sharing().enabled())
                 || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
                 || (group != null && group.isComplete())
@@ -115,31 +92,32 @@ final class SubscriptionBook {
                 || footprint.isBeyondBudget();
     }
 
-    private Subscribed put(
-            SubscriptionFilter filter,
-            Grant grant,
-            KeyFilter keys,
-            long since,
-            @Nullable Subscription before) {
-        Member member = before == null ? null : before.member();
-        if (filter.isShared()) {
-            if (!footprint.add(keys.size())) {
-                return refused(filter, before, Subscribed.EXHAUSTED);
-            }
-            if (member == null) {
-                member = routes.join(filter, session, grant, keys);
-            } else {
-                footprint.remove(member.keys().size());
-                member.group().renew(member, grant, keys);
-                routes.changed(member);
-            }
-            if (member == null) {
-                footprint.remove(keys.size());
-                return refused(filter, null, Subscribed.GROUP_FULL);
-            }
+    /** Adds or replaces a subscription, whatever the bounds. */
+    void put(SubscriptionRecord record) {
+        SubscriptionRecord.Options options = record.options();
+        Grant grant =
+                Grant.of(
+                        options.qos(),
+                        options.noLocal(),
+                        options.retainAsPublished(),
+                        record.identifier(),
+                        record.generation());
+        SubscriptionFilter filter = record.filter();
+        KeyFilter keys = KeyFilter.of(record.keys());
+        Subscription before = subscriptions.get(filter);
+        if (before == null) {
+            footprint.add(filter);
         }
-        enter(new Subscription(session, filter, grant, member, since), before);
-        return before == null ? Subscribed.NEW : Subscribed.REPLACED;
+        footprint.add(keys.size());
+        Member member = before == null ? null : before.member();
+        if (member != null) {
+            footprint.remove(member.keys().size());
+            member.group().renew(member, grant, keys);
+            routes.changed(member);
+        } else if (filter.isShared()) {
+            member = routes.join(filter, session, grant, keys);
+        }
+        enter(new Subscription(session, filter, grant, member, record.since()), before);
     }
 
     private void enter(Subscription subscription, @Nullable Subscription before) {
@@ -155,27 +133,9 @@ final class SubscriptionBook {
         }
     }
 
-    private Subscribed refused(
-            SubscriptionFilter filter, @Nullable Subscription before, Subscribed why) {
-        if (before == null) {
-            footprint.remove(filter);
-        }
-        return why;
-    }
-
-    /** Takes a subscription out; it has to {@link #leave} then. */
-    @Nullable Subscription remove(SubscriptionFilter filter) {
-        return subscriptions.remove(filter);
-    }
-
-    /** The session is over. */
-    void end() {
-        subscriptions.values().forEach(this::leave);
-        subscriptions.clear();
-    }
-
-    /** After it was taken out: neither index nor group knows of it any more. */
-    void leave(Subscription subscription) {
+    /** Neither index nor group knows of it any more. */
+    void remove(SubscriptionFilter filter) {
+        Subscription subscription = Objects.requireNonNull(subscriptions.remove(filter));
         port.meter().count(Counter.UNSUBSCRIBED);
         footprint.remove(subscription.filter());
         Member member = subscription.member();

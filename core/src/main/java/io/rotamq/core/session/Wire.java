@@ -1,10 +1,10 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.Outbound.Stage;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Archive;
@@ -18,6 +18,7 @@ import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class Wire {
 
     private final Session session;
     private final SessionPort port;
+    private final SessionState state;
     private final Inflight inflight;
     private final Credit credit;
     private final Window window;
@@ -39,10 +41,11 @@ final class Wire {
     private @Nullable Connection connection;
     private boolean blocked;
 
-    Wire(Session session, SessionPort port, Inflight inflight, Credit credit) {
+    Wire(Session session, SessionPort port, SessionState state, Credit credit) {
         this.session = session;
         this.port = port;
-        this.inflight = inflight;
+        this.state = state;
+        this.inflight = state.inflight;
         this.credit = credit;
         this.window = credit.window();
     }
@@ -84,7 +87,8 @@ final class Wire {
     }
 
     /**
-     * Sends a message for the first time; with QoS 1 and 2 its credit is taken already.
+     * Sends a message for the first time, be it the first of the queue; with QoS 1 and 2 its credit
+     * is taken already.
      *
      * @param replayed whether it is a retained message that a new subscription gets
      */
@@ -97,54 +101,30 @@ final class Wire {
             if (qos > 0) {
                 credit.addSpare();
             }
-            over(next.hold(), next.keep());
+            over(next);
             return;
         }
         if (member != null) {
             member.tally().countDelivered();
         }
         if (qos == 0) {
-            transmit(to, new Outbound(next, 0, replayed), false);
-            over(next.hold(), next.keep());
+            transmit(to, new Outbound(next, null, 0, replayed), false);
+            over(next);
         } else {
-            pass(to, begin(next, replayed));
+            pass(to, state.execute(Handlers.send(state, next, inflight.nextId(), replayed)));
         }
-    }
-
-    /** That it may have been sent, and as what, is written down. */
-    private Outbound begin(Waiting next, boolean replayed) {
-        Keep keep = next.keep();
-        Diary diary = keep == null ? null : session.diary();
-        Archive archive = port.archive();
-        Waiting inTurn = keep == null || diary == null ? next : next.keptBy(diary.inTurn(keep));
-        Outbound outbound = new Outbound(inTurn, inflight.nextId(), replayed);
-        inflight.add(outbound);
-        if (diary != null) {
-            diary.exchange(outbound, DeliveryRecord.Stage.PUBLISHED);
-        } else if (keep != null && archive != null && outbound.qos == 2) {
-            archive.begun(keep);
-        }
-        return outbound;
-    }
-
-    /** Sends a retained message to a new subscription. */
-    void replay(Connection to, Message message, Grant grant) {
-        Diary diary = session.diary();
-        Keep keep = diary == null || grant.qosOf(message) == 0 ? null : diary.owe(message, "");
-        send(to, new Waiting(message, grant, null, null, keep), true);
     }
 
     /** PUBREC was received: PUBREL leaves when that is safe. */
     void release(Connection to, Outbound outbound) {
-        outbound.stage = Stage.RELEASED;
+
         Pubrel pubrel = new Pubrel(outbound.packetId, ReasonCode.SUCCESS, Details.NONE);
-        Diary diary = session.diary();
-        if (diary == null || outbound.keep == null) {
+        Archive archive = port.archive();
+        if (archive == null || !session.isDurable() || outbound.keep == null) {
             to.send(pubrel);
             return;
         }
-        diary.exchange(outbound, DeliveryRecord.Stage.RELEASED);
-        diary.journal()
+        archive.journal()
                 .afterCommit(
                         () -> {
                             if (isCurrent(to)) {
@@ -158,9 +138,21 @@ final class Wire {
         return connection == to;
     }
 
-    /** A delivery has ended: nothing more of it is sent or waited for. */
-    void over(@Nullable Hold hold, @Nullable Keep keep) {
-        port.drop(keep);
+    /**
+     * A delivery ends that was never in flight: the first of the queue, or one that the session
+     * never had.
+     */
+    void over(Waiting next) {
+        if (state.queue.isFirst(next)) {
+            state.execute(new Change.Dequeued(List.of(next), Fate.OVER));
+        } else {
+            port.drop(next.keep());
+        }
+        over(next.hold());
+    }
+
+    /** A delivery has ended: its routing key is free. */
+    void over(@Nullable Hold hold) {
         if (hold != null) {
             port.over(hold);
         }
@@ -219,10 +211,10 @@ final class Wire {
         Message message = outbound.message;
         long expiry = remainingExpiry(message);
         if (!to.fits(message.publish(), expiry, outbound.grant.identifiers())) {
-            inflight.remove(outbound);
+            state.execute(new Change.Finished(outbound, Fate.OVER));
             drop(DropReason.TOO_LARGE, outbound.member);
             credit.addSpare();
-            over(outbound.hold, outbound.keep);
+            over(outbound.hold);
             return;
         }
         port.meter().count(Counter.PUBLISHES_RESENT);
@@ -237,7 +229,8 @@ final class Wire {
         }
     }
 
-    private void drop(DropReason reason, @Nullable Member member) {
+    /** Counts a message as dropped. */
+    void drop(DropReason reason, @Nullable Member member) {
         if (member == null) {
             port.meter().drop(reason);
         } else {

@@ -81,7 +81,7 @@ public final class Archive {
         if (keep == null || keep.isBacklog()) {
             return keep;
         }
-        Keep back = Keep.backlog(keep.stored(), keep.group());
+        Keep back = keep.inBacklog();
         put(back, false);
         erase(keep);
         return back;

@@ -322,13 +322,9 @@ public final class Group {
         return ended;
     }
 
-    /** Takes in a member; false if the rules allow no more. */
-    public synchronized boolean join(Member member) {
-        if (isComplete() && others(member) >= regime.mostMembers()) {
-            return false;
-        }
-        admit(member, ++places);
-        return true;
+    /** Whether the rules allow another member of that name. */
+    public synchronized boolean hasPlaceFor(String clientId) {
+        return !isComplete() || others(clientId) < regime.mostMembers();
     }
 
     /** Whether it has all members that its rules allow. */
@@ -336,14 +332,13 @@ public final class Group {
         return roster.size() >= regime.mostMembers();
     }
 
-    /** Takes in a member that it had before, whatever its rules say now. */
-    public synchronized void rejoin(Member member) {
+    /** Takes in a member, whatever its rules say. */
+    public synchronized void join(Member member) {
         admit(member, ++places);
     }
 
     /** The session of the same client on another node is about to go, if it is not gone yet. */
-    private int others(Member member) {
-        String clientId = member.recipient().clientId();
+    private int others(String clientId) {
         int others = 0;
         for (int i = 0; i < roster.size(); i++) {
             others += roster.member(i).recipient().clientId().equals(clientId) ? 0 : 1;

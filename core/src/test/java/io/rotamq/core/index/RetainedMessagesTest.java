@@ -100,19 +100,6 @@ class RetainedMessagesTest {
     }
 
     @Test
-    void conditionalRemovalSparesAMessageThatCameLater() {
-        String first = new String("same");
-        String second = new String("same");
-        retained.put(topic("a"), first);
-        retained.put(topic("a"), second);
-        assertThat(retained.remove(topic("a"), first)).isFalse();
-        assertThat(retained.get(topic("a"))).isSameAs(second);
-        assertThat(retained.remove(topic("a"), second)).isTrue();
-        assertThat(retained.remove(topic("a"), second)).isFalse();
-        assertThat(retained.remove(topic("b"), second)).isFalse();
-    }
-
-    @Test
     void topicsMayHaveAsManyLevelsAsFitIn() {
         String slashes = "/".repeat(65_535);
         put(slashes, "slashes");

@@ -23,14 +23,14 @@ class InflightTest {
 
     @Test
     void handsOutIdentifiersInACycleSoThatAFreedOneComesLast() {
-        assertThat(inflight.nextId()).isEqualTo(1);
+        assertThat(used()).isEqualTo(1);
         Outbound second = added();
         assertThat(second.packetId).isEqualTo(2);
         inflight.remove(second);
         for (int id = 3; id <= Inflight.MAXIMUM_ID; id++) {
-            assertThat(inflight.nextId()).isEqualTo(id);
+            assertThat(used()).isEqualTo(id);
         }
-        assertThat(inflight.nextId()).isEqualTo(1);
+        assertThat(used()).isEqualTo(1);
         assertThat(inflight.nextId()).isEqualTo(2);
     }
 
@@ -40,7 +40,7 @@ class InflightTest {
     void skipsIdentifiersThatAreInUse() {
         Outbound first = added();
         for (int i = 1; i < Inflight.MAXIMUM_ID; i++) {
-            inflight.nextId();
+            used();
         }
         assertThat(first.packetId).isEqualTo(1);
         assertThat(inflight.nextId()).isEqualTo(2);
@@ -100,7 +100,7 @@ class InflightTest {
         assertThat(memory.used()).isBetween(20_000L, 21_000L);
         inflight.remove(large);
         assertThat(memory.used()).isBetween(10_000L, 10_500L);
-        inflight.clear();
+        inOrder().forEach(inflight::remove);
         assertThat(memory.used()).isZero();
         assertThat(inflight.size()).isZero();
         assertThat(inOrder()).isEmpty();
@@ -113,6 +113,7 @@ class InflightTest {
         Outbound there =
                 new Outbound(
                         new Waiting(here.message, here.grant, null, null, null),
+                        null,
                         other.nextId(),
                         false);
         long once = memory.used();
@@ -121,7 +122,7 @@ class InflightTest {
         assertThat(other.bytes()).isEqualTo(inflight.bytes());
         inflight.remove(here);
         assertThat(memory.used()).isEqualTo(once);
-        other.clear();
+        other.remove(there);
         assertThat(memory.used()).isZero();
     }
 
@@ -150,8 +151,18 @@ class InflightTest {
         Grant grant = Grant.of(1, false, false, 0, 1);
         Outbound outbound =
                 new Outbound(
-                        new Waiting(message, grant, null, null, null), inflight.nextId(), false);
+                        new Waiting(message, grant, null, null, null),
+                        null,
+                        inflight.nextId(),
+                        false);
         inflight.add(outbound);
         return outbound;
+    }
+
+    /** The identifier of an exchange that begins and ends. */
+    private int used() {
+        Outbound outbound = added();
+        inflight.remove(outbound);
+        return outbound.packetId;
     }
 }

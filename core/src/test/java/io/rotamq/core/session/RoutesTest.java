@@ -8,9 +8,7 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -32,7 +30,7 @@ class RoutesTest {
     private final Session session =
             new Session(
                     "client",
-                    new Quiet(),
+                    new QuietPort(CoreSettings.defaults(2), memory, new Meter(), List.of()),
                     routes,
                     plain,
                     Objects.requireNonNull(Footprint.of("client", memory)));
@@ -135,7 +133,7 @@ class RoutesTest {
 
     private Member join(String filter) {
         SubscriptionFilter parsed = Objects.requireNonNull(SubscriptionFilter.parse(filter));
-        return Objects.requireNonNull(routes.join(parsed, session, grant(), KeyFilter.EVERY_KEY));
+        return routes.join(parsed, session, grant(), KeyFilter.EVERY_KEY);
     }
 
     private Subscription subscription(String filter) {
@@ -149,63 +147,5 @@ class RoutesTest {
 
     private static TopicFilter filter(String text) {
         return Objects.requireNonNull(TopicFilter.parse(text));
-    }
-
-    /** A shard that has nothing to do. */
-    private final class Quiet implements SessionPort {
-        private final Meter meter = new Meter();
-
-        @Override
-        public int index() {
-            return 1;
-        }
-
-        @Override
-        public long now() {
-            return 0;
-        }
-
-        @Override
-        public CoreSettings settings() {
-            return CoreSettings.defaults(2);
-        }
-
-        @Override
-        public Meter meter() {
-            return meter;
-        }
-
-        @Override
-        public MemoryBudget memory() {
-            return memory;
-        }
-
-        @Override
-        public void giveBack(Group group, List<Pending> messages) {
-            throw new AssertionError("nothing was delivered");
-        }
-
-        @Override
-        public void wantsWork(Group group) {
-            throw new AssertionError("nothing waits");
-        }
-
-        @Override
-        public void wantsWork(Member member) {
-            throw new AssertionError("nothing waits");
-        }
-
-        @Override
-        public void over(Hold hold) {
-            throw new AssertionError("nothing was delivered");
-        }
-
-        @Override
-        public void returned(Group group) {}
-
-        @Override
-        public void ended(Group group) {
-            throw new AssertionError("nothing waits");
-        }
     }
 }

@@ -7,7 +7,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -34,16 +33,23 @@ class SendQueueTest {
                             "g",
                             Objects.requireNonNull(TopicFilter.parse("t")),
                             0,
-                            GroupSettings.DEFAULTS),
+                            new GroupSettings(
+                                    "keep",
+                                    GroupSettings.Choice.DEFAULT,
+                                    GroupSettings.OfflineMembers.KEEP,
+                                    GroupSettings.DEFAULTS.backlog(),
+                                    1)),
                     new Nobody(),
                     GRANT);
+    private QuietPort port;
+    private Session session;
 
     @Test
     void letsTheOldestGoWhenItIsFull() {
         SendQueue queue = queue(2, 10_000, true);
-        queue.add(plain(1));
-        queue.add(plain(2));
-        queue.add(plain(3));
+        session.deliver(message(1), GRANT);
+        session.deliver(message(2), GRANT);
+        session.deliver(message(3), GRANT);
         assertThat(arrivals(queue)).containsExactly(2L, 3L);
         assertThat(meter.dropped(DropReason.QUEUE_FULL)).isEqualTo(1);
     }
@@ -51,9 +57,9 @@ class SendQueueTest {
     @Test
     void letsTheNewestGoIfSoConfigured() {
         SendQueue queue = queue(2, 10_000, false);
-        queue.add(plain(1));
-        queue.add(plain(2));
-        queue.add(plain(3));
+        session.deliver(message(1), GRANT);
+        session.deliver(message(2), GRANT);
+        session.deliver(message(3), GRANT);
         assertThat(arrivals(queue)).containsExactly(1L, 2L);
         assertThat(meter.dropped(DropReason.QUEUE_FULL)).isEqualTo(1);
     }
@@ -61,19 +67,19 @@ class SendQueueTest {
     @Test
     void keepsTheOldestOfAGroupsShare() {
         SendQueue queue = queue(2, 10_000, true);
-        queue.add(kept(1));
-        queue.add(kept(2));
-        queue.add(kept(3));
+        keep(1);
+        keep(2);
+        keep(3);
         assertThat(arrivals(queue)).containsExactly(1L, 2L);
         assertThat(meter.dropped(DropReason.QUEUE_FULL)).isEqualTo(1);
     }
 
     @Test
     void isBoundedByBytesToo() {
-        long size = plain(1).message().size();
+        long size = message(1).size();
         SendQueue queue = queue(100, 3 * size, true);
         for (int i = 1; i <= 5; i++) {
-            queue.add(plain(i));
+            session.deliver(message(i), GRANT);
         }
         assertThat(memory.used()).isEqualTo(3 * size);
         assertThat(arrivals(queue)).containsExactly(3L, 4L, 5L);
@@ -84,7 +90,7 @@ class SendQueueTest {
     void countsWhatTheNodeHasNoMemoryFor() {
         memory.charge(9_990);
         SendQueue queue = queue(100, 10_000, true);
-        queue.add(plain(1));
+        session.deliver(message(1), GRANT);
         assertThat(queue.isEmpty()).isTrue();
         assertThat(meter.dropped(DropReason.MEMORY)).isEqualTo(1);
         assertThat(memory.used()).isEqualTo(9_990);
@@ -93,11 +99,17 @@ class SendQueueTest {
     @Test
     void takesOutTheShareOfOneMemberInOrder() {
         SendQueue queue = queue(100, 10_000, true);
-        queue.add(plain(1));
-        queue.add(kept(2));
-        queue.add(plain(3));
-        queue.add(kept(4));
-        assertThat(queue.removeAll(w -> w.member() == member))
+        session.deliver(message(1), GRANT);
+        keep(2);
+        session.deliver(message(3), GRANT);
+        keep(4);
+        assertThat(
+                        session.state()
+                                .execute(
+                                        Handlers.dequeue(
+                                                session.state(),
+                                                w -> w.member() == member,
+                                                Change.Fate.OVER)))
                 .extracting(w -> w.message().arrival())
                 .containsExactly(2L, 4L);
         assertThat(arrivals(queue)).containsExactly(1L, 3L);
@@ -107,11 +119,11 @@ class SendQueueTest {
     @Test
     void whatWaitedTooLongIsDroppedFromTheHeadAndCounted() {
         SendQueue queue = queue(100, 10_000, true);
-        queue.add(plain(1));
-        queue.add(kept(2));
-        queue.dropOld(60_000);
+        session.deliver(message(1), GRANT);
+        keep(2);
+        session.purge(60_000);
         assertThat(queue.size()).isEqualTo(2);
-        queue.dropOld(60_001);
+        session.purge(60_001);
         assertThat(queue.size()).isZero();
         assertThat(queue.hasShares()).isFalse();
         assertThat(memory.used()).isZero();
@@ -122,34 +134,46 @@ class SendQueueTest {
     void whatExpiredIsDroppedWhereverItStands() {
         SendQueue queue = queue(100, 10_000, true);
         assertThat(queue.asksForPurges()).isFalse();
-        queue.add(plain(1));
-        queue.add(new Waiting(message(2, 5), GRANT, null, null, null));
-        queue.add(plain(3));
-        assertThat(queue.asksForPurges()).isTrue();
+        session.deliver(message(1), GRANT);
+        session.deliver(message(2, 5), GRANT);
+        session.deliver(message(3), GRANT);
+        assertThat(port.watched()).containsExactly(session);
         assertThat(queue.asksForPurges()).isFalse();
-        assertThat(queue.purge(4_999)).isTrue();
+        assertThat(session.purge(4_999)).isTrue();
         assertThat(queue.size()).isEqualTo(3);
-        assertThat(queue.purge(5_000)).isTrue();
+        assertThat(session.purge(5_000)).isTrue();
         assertThat(meter.dropped(DropReason.EXPIRED)).isEqualTo(1);
         assertThat(arrivals(queue)).containsExactly(1L, 3L);
-        assertThat(queue.purge(5_001)).isFalse();
+        assertThat(session.purge(5_001)).isFalse();
         assertThat(queue.asksForPurges()).isFalse();
     }
 
+    /** Of a session whose client is away. */
     private SendQueue queue(int messages, long bytes, boolean dropOldest) {
-        return new SendQueue(
-                new CoreSettings.Sessions(0, 1, messages, bytes, 60_000, dropOldest, 1 << 20),
-                memory,
-                meter,
-                waiting -> {});
+        CoreSettings usual = CoreSettings.defaults(2);
+        CoreSettings.Sessions bounds =
+                new CoreSettings.Sessions(0, 1, messages, bytes, 60_000, dropOldest, 1 << 20);
+        port =
+                new QuietPort(
+                        new CoreSettings(
+                                2, usual.protocol(), usual.limits(), bounds, usual.sharing()),
+                        memory,
+                        meter,
+                        new ArrayList<>());
+        Routes routes = new Routes(usual.sharing(), 2, 3);
+        session =
+                new Session(
+                        "client",
+                        port,
+                        routes,
+                        new PlainRoutes(routes, 1, true, 3),
+                        Footprint.restored("client", new MemoryBudget(0)));
+        session.state().connected(60, null);
+        return session.state().queue;
     }
 
-    private static Waiting plain(long arrival) {
-        return new Waiting(message(arrival), GRANT, null, null, null);
-    }
-
-    private Waiting kept(long arrival) {
-        return new Waiting(message(arrival), GRANT, member, null, null);
+    private void keep(long arrival) {
+        session.deliver(member, GRANT, message(arrival), -1, null, null);
     }
 
     private static Message message(long arrival) {
@@ -165,8 +189,8 @@ class SendQueueTest {
 
     private static List<Long> arrivals(SendQueue queue) {
         List<Long> arrivals = new ArrayList<>();
-        for (Waiting w = queue.poll(); w != null; w = queue.poll()) {
-            arrivals.add(w.message().arrival());
+        for (; !queue.isEmpty(); queue.removeFirst()) {
+            arrivals.add(queue.first().message().arrival());
         }
         return arrivals;
     }

@@ -1,0 +1,118 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.mqtt.Will;
+import java.util.BitSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What of a session outlives its connection, and if it is durable the process: a state machine that
+ * only a {@link Change} moves. {@link Handlers} decide, {@link #execute} writes and replays, and
+ * recovery replays what was written. Owned by the session's shard.
+ *
+ * <p>A change is replayed when its records are in the journal. It is the reply that waits for their
+ * commit.
+ */
+public final class SessionState {
+    final SubscriptionBook subscriptions;
+    final Inflight inflight;
+    final SendQueue queue;
+    final Diary diary;
+
+    /** Identifiers of the client's QoS 2 publishes that wait for their PUBREL. */
+    final BitSet inbound = new BitSet();
+
+    private final Session session;
+    private final SessionPort port;
+    private SessionRecord record;
+
+    SessionState(Session session, SessionPort port, SubscriptionBook subscriptions) {
+        this.session = session;
+        this.port = port;
+        this.subscriptions = subscriptions;
+        this.inflight = new Inflight(port.memory());
+        this.queue = new SendQueue(port.settings().sessions(), port.memory());
+        this.diary = new Diary(port.archive());
+        this.record = new SessionRecord(0, session.clientId(), 0, SessionRecord.CONNECTED, null);
+    }
+
+    /** Carries out a decision; returns its reply. */
+    <R> R execute(Decision<R> decision) {
+        Change change = decision.change();
+        if (change != null) {
+            execute(change);
+        }
+        return decision.reply();
+    }
+
+    void execute(Change change) {
+        change.write(diary);
+        replay(change);
+    }
+
+    /**
+     * By itself for what is written already, or is executed later with the records that it rests
+     * on.
+     */
+    void replay(Change change) {
+        change.replay(this);
+    }
+
+    void describe(SessionRecord next) {
+        SessionRecord before = record;
+        record = next;
+        if (next.id() != before.id()) {
+            diary.open(next.id());
+            port.durableBegins();
+        }
+        if (next.expiry() != before.expiry()) {
+            session.expiryChanged();
+        }
+    }
+
+    /** How the session is; its number is 0 unless it is durable. */
+    public SessionRecord record() {
+        return record;
+    }
+
+    /**
+     * CONNECT, with a Session Expiry Interval in seconds. A session that is durable stays so to its
+     * end, which may be near now.
+     */
+    public void connected(long expiry, @Nullable Will will) {
+        execute(Handlers.describe(this, expiry, SessionRecord.CONNECTED, will, record.custody()));
+    }
+
+    /** DISCONNECT with another Session Expiry Interval, in seconds. */
+    public void expiry(long seconds) {
+        execute(Handlers.describe(this, seconds, record.away(), record.will(), record.custody()));
+    }
+
+    /**
+     * The client of a session with an expiry is gone.
+     *
+     * @param since milliseconds of the wall clock
+     * @param will that is still to be published
+     */
+    public void away(long since, @Nullable Will will) {
+        execute(Handlers.describe(this, record.expiry(), since, will, record.custody()));
+    }
+
+    /** The will that is still to be published is this, or none. */
+    public void will(@Nullable Will will) {
+        if (!Objects.equals(will, record.will())) {
+            custody(record.custody(), will);
+        }
+    }
+
+    void custody(Custody custody, @Nullable Will will) {
+        execute(Handlers.describe(this, record.expiry(), record.away(), will, custody));
+    }
+
+    /** After its end: nothing is left of it in the store. */
+    public void erase() {
+        execute(new Change.Erased());
+    }
+}
