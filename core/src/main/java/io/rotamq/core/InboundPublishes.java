@@ -68,7 +68,7 @@ final class InboundPublishes {
                             + shard.settings().protocol().receiveMaximum());
             return;
         }
-        if (publish.qos() == 2 && peer.session().inbound().owns(publish.packetId())) {
+        if (publish.qos() == 2 && peer.session().state().owns(publish.packetId())) {
             // A repeat of a message that is owned already [MQTT-4.3.3-10].
             Receipt receipt = peer.residence.unsettled.get(publish.packetId());
             if (receipt != null) {
@@ -89,7 +89,7 @@ final class InboundPublishes {
         if (!peer.residence.unsettled.isEmpty()) {
             peer.residence.unsettled.remove(id);
         }
-        boolean known = peer.session().inbound().release(id);
+        boolean known = peer.session().state().release(id);
         finish(id);
         ReasonCode code = known ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
         client.confirm(new Pubcomp(id, code, Details.NONE), peer.session());
@@ -162,7 +162,7 @@ final class InboundPublishes {
         if (peer == null || !peer.isV5()) {
             client.shut(ReasonCode.UNSPECIFIED_ERROR, STORE_FAILED);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {
-            peer.session().inbound().disown(id);
+            peer.session().state().disown(id);
             finish(id);
             client.send(new Pubrec(id, ReasonCode.UNSPECIFIED_ERROR, details));
         } else if (packet instanceof Puback(var id, var _, var _)) {
@@ -249,7 +249,7 @@ final class InboundPublishes {
             receipt.follows(peer.residence);
         }
         if (publish.qos() == 2) {
-            peer.session().inbound().own(publish.packetId());
+            peer.session().state().own(publish.packetId());
             if (receipt != null && peer.session().isDurable()) {
                 receipt.owes(publish.packetId());
             }
@@ -287,7 +287,7 @@ final class InboundPublishes {
         }
         if (!peer.isV5()) {
             if (publish.qos() == 2) {
-                peer.session().inbound().recordOwned(publish.packetId());
+                peer.session().state().recordOwned(publish.packetId());
             }
             acknowledge(publish, peer, ReasonCode.SUCCESS, List.of(), null, null);
             return;

@@ -129,7 +129,7 @@ final class Receipt {
         }
         Residence publisher = origin;
         if (publisher != null && isOwed(publisher)) {
-            publisher.session.inbound().recordOwned(packetId);
+            publisher.session.state().recordOwned(packetId);
             wrote = true;
         }
         if (companion != null) {
@@ -147,7 +147,7 @@ final class Receipt {
     @SuppressWarnings("ReferenceEquality") // the identifier may have been used again
     private boolean isOwed(Residence publisher) {
         return publisher.unsettled.get(packetId) == this
-                && publisher.session.inbound().owns(packetId)
+                && publisher.session.state().owns(packetId)
                 && !publisher.session.hasEnded();
     }
 

@@ -232,7 +232,7 @@ final class Recovery {
         if (residence == null) {
             record.delete(mended);
         } else {
-            residence.session.inbound().own(record.packetId());
+            residence.session.state().own(record.packetId());
         }
     }
 

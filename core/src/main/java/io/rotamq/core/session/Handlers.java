@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a session: each looks at the state, leaves it as it is, and says what is to be
- * replied and what is to change. On the session's shard.
+ * replied and what is to change. Numbers and references to stored messages are taken on the way, so
+ * what is decided has to be executed. On the session's shard.
  */
 final class Handlers {
     private Handlers() {}

@@ -59,7 +59,7 @@ public final class Relocation {
     public Luggage pack(Clock clock, @Nullable Will will, List<Long> horizon) {
         Packing packing = new Packing(session.clientId(), clock);
         subscriptions.values().forEach(packing::subscription);
-        session.inbound().all().forEach(packing::inbound);
+        state.inbound.stream().forEach(packing::inbound);
         outbox.pack(packing);
         Meeting known = session.meeting == null ? new Meeting(port.now()) : session.meeting;
         return packing.session(
@@ -119,7 +119,7 @@ public final class Relocation {
         Restoration restoration = session.restoration();
         luggage.subscriptions()
                 .forEach(record -> restoration.unpack(record, generations.getAsLong()));
-        luggage.inbound().forEach(record -> session.inbound().recordOwned(record.packetId()));
+        luggage.inbound().forEach(record -> state.recordOwned(record.packetId()));
         for (DeliveryRecord record : luggage.deliveries()) {
             Message message = messages.get(record.message());
             if (message != null) {

@@ -42,7 +42,6 @@ public final class Session implements Recipient {
     private final SessionState state;
     private final SubscriptionBook subscriptions;
     private final Memberships memberships;
-    private final Inbound inbound;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean online;
@@ -70,7 +69,7 @@ public final class Session implements Recipient {
         this.footprint = footprint;
         this.subscriptions = new SubscriptionBook(this, port, routes, plain, footprint);
         this.state = new SessionState(this, port, subscriptions);
-        this.inbound = new Inbound(state);
+
         this.outbox = new Outbox(this, port, state);
         this.memberships = new Memberships(this, subscriptions.values(), port, routes);
     }
@@ -145,11 +144,6 @@ public final class Session implements Recipient {
     /** What outlives its connection. */
     public SessionState state() {
         return state;
-    }
-
-    /** The client's QoS 2 publishes that are the broker's. */
-    public Inbound inbound() {
-        return inbound;
     }
 
     public Collection<Subscription> subscriptions() {

@@ -111,6 +111,34 @@ public final class SessionState {
         execute(Handlers.describe(this, record.expiry(), record.away(), will, custody));
     }
 
+    /** Whether a QoS 2 publish of the client with that identifier waits for its PUBREL. */
+    public boolean owns(int packetId) {
+        return inbound.get(packetId);
+    }
+
+    /**
+     * A message is the broker's [MQTT-4.3.3-10]; its record is in the store, or {@linkplain
+     * #recordOwned follows}.
+     */
+    public void own(int packetId) {
+        replay(new Change.Owned(packetId, true));
+    }
+
+    /** It is not: the message could not be stored. */
+    public void disown(int packetId) {
+        replay(new Change.Owned(packetId, false));
+    }
+
+    /** Writes down that the message is the broker's, together with the message. */
+    public void recordOwned(int packetId) {
+        execute(new Change.Owned(packetId, true));
+    }
+
+    /** PUBREL [MQTT-4.3.3-11]; false if there is no such message. */
+    public boolean release(int packetId) {
+        return execute(Handlers.pubrel(this, packetId));
+    }
+
     /** After its end: nothing is left of it in the store. */
     public void erase() {
         execute(new Change.Erased());
