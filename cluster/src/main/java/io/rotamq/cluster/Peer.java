@@ -46,6 +46,10 @@ final class Peer {
     private @Nullable OutgoingStream outgoing;
 
     private volatile @Nullable IncomingStream incoming;
+
+    /** The same, or the last that there was. */
+    private volatile @Nullable IncomingStream latest;
+
     private volatile @Nullable String lastFailure;
     private int failuresInARow;
     private boolean finishing;
@@ -97,7 +101,7 @@ final class Peer {
 
     /** As {@link Link#silence}; any thread. */
     long silence() {
-        IncomingStream stream = incoming;
+        IncomingStream stream = latest;
         return stream == null ? Long.MAX_VALUE : stream.silence();
     }
 
@@ -210,8 +214,9 @@ final class Peer {
         if (before != null) {
             before.end("another stream takes its place");
         }
-        stream.accept(this, hello);
         incoming = stream;
+        stream.accept(this, hello);
+        latest = stream;
     }
 
     void received(List<Frame> frames) {

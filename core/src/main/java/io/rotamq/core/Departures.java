@@ -49,7 +49,9 @@ final class Departures {
 
     private static final long MOST_BYTES = 4L << 20;
 
-    /** How long messages go after their session, in milliseconds. */
+    /**
+     * How long a silent node is waited for, and messages go after their session, in milliseconds.
+     */
     private static final long PATIENCE = 30_000;
 
     private final Shard shard;
@@ -118,10 +120,12 @@ final class Departures {
         }
         boolean willDue = desk.owners().bequests().take(take.will());
         leaving++;
+        Request request = new Request(from, take.id());
+        desk.questions().promise(request, willDue);
         transfers.add(
-                from,
+                request,
                 residence.session.relocation().bytes(),
-                new Giving(residence, new Request(from, take.id()), willDue));
+                new Giving(residence, request, willDue));
     }
 
     /** There is no session here for the node that asks. */
@@ -143,6 +147,12 @@ final class Departures {
         }
         Request request = new Request(owner.node(), HANDOVER | loop.request());
         courier.ask(request, List.of(new Frame.Unclaimed(request.id(), clientId)), _ -> then.run());
+    }
+
+    /** An answer, to this shard or another. */
+    void answered(String from, Frame.Moved answer) {
+        courier.answered(from, answer);
+        transfers.refused(new Request(from, answer.id()));
     }
 
     /** What waited for its turn to go there has not gone. */
@@ -204,12 +214,10 @@ final class Departures {
 
         @Override
         public void begin(Runnable done) {
-            begin(done, loop.now() + desk.cluster().settings().takeoverWait());
+            begin(done, loop.now() + PATIENCE);
         }
 
-        /**
-         * Nothing is put in doubt for a node that has fallen silent, and will have gone on without.
-         */
+        /** Nothing is put in doubt while the node is silent. */
         private void begin(Runnable done, long deadline) {
             if (!isSilent(request.node())) {
                 Luggage luggage = shard.residences().pack(residence);
@@ -217,6 +225,7 @@ final class Departures {
             } else if (loop.now() < deadline && desk.isLive(request.node())) {
                 loop.schedule(SOON, () -> begin(done, deadline));
             } else {
+                transfers.dead(request.node());
                 done.run();
                 abandon();
             }
@@ -233,7 +242,12 @@ final class Departures {
                     luggage,
                     (items, last) -> new Frame.Session(request.id(), willDue, items, last),
                     answer -> {
-                        done.run();
+                        if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+                            done.run();
+                        } else {
+                            // The refusals of those that wait may be right behind this one.
+                            loop.schedule(SOON, done);
+                        }
                         end(answer);
                     });
         }

@@ -18,8 +18,6 @@ import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +40,7 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
     private final Testaments testaments;
     private final Verdicts verdicts = new Verdicts();
     private final Questions questions = new Questions();
-    private final Map<String, Long> pieces = new ConcurrentHashMap<>();
+
     private final AtomicLong requests;
 
     RelocationDesk(Node node, Cluster cluster, Owners owners) {
@@ -142,11 +140,6 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
     }
 
     @Override
-    public long pieces(String peer) {
-        return pieces.getOrDefault(peer, 0L);
-    }
-
-    @Override
     public boolean isLive(String name) {
         return name.equals(self()) || cluster.isLive(name);
     }
@@ -190,12 +183,8 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
             case Frame.Take take -> take(from, take);
             case Frame.Reminder(var take) -> take(from, take);
             case Frame.Unclaimed question -> unclaimed(from, question);
-            case Frame.Session session -> {
-                if (!session.items().isEmpty()) {
-                    pieces.merge(from, 1L, Long::sum);
-                }
-                execute(asker(session.id()), there -> there.takings().received(from, session));
-            }
+            case Frame.Session session ->
+                    execute(asker(session.id()), there -> there.takings().received(from, session));
             case Frame.Handover handover ->
                     execute(
                             node.shard(
@@ -204,7 +193,7 @@ final class RelocationDesk implements SessionFrames, OtherNodes, Owners.Listener
             case Frame.Moved moved -> {
                 // The identifier may be the sender's own; only one shard knows it.
                 for (int i = 0; i < node.shards(); i++) {
-                    execute(node.shard(i), there -> there.courier().answered(from, moved));
+                    execute(node.shard(i), there -> there.departures().answered(from, moved));
                 }
             }
             default -> throw new IllegalArgumentException("not about a session: " + frame);

@@ -15,6 +15,7 @@ import io.rotamq.core.owner.Owners;
 import io.rotamq.core.owner.Ownership;
 import io.rotamq.core.owner.Request;
 import io.rotamq.core.owner.Takings;
+import io.rotamq.core.session.Timers.Timer;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
@@ -82,10 +83,6 @@ final class Relocations implements Entrances.Outcome {
         return takings;
     }
 
-    Courier courier() {
-        return courier;
-    }
-
     // ---- sessions that come
 
     /** Whether a CONNECT need not wait. */
@@ -128,20 +125,24 @@ final class Relocations implements Entrances.Outcome {
         } else if (wish == Wish.NOTHING) {
             arrive(clientId, () -> {});
         } else {
-            takings.take(
-                    clientId,
-                    before,
-                    ownership.epoch(),
-                    wish == Wish.CLEAN,
-                    (request, luggage) ->
-                            arrive(
-                                    clientId,
-                                    () -> {
-                                        if (luggage != null) {
-                                            unpack(request, luggage, false);
-                                        }
-                                    }));
+            fetch(clientId, ownership, before, wish == Wish.CLEAN);
         }
+    }
+
+    private void fetch(String clientId, Ownership ownership, OwnerRecord before, boolean clean) {
+        // A client that waits so long may go elsewhere, and that node would publish its will.
+        Timer slow = loop.schedule(2 * settings.takeoverWait(), ownership::withdrawWill);
+        takings.take(
+                clientId,
+                before,
+                ownership.epoch(),
+                clean,
+                (request, luggage) -> {
+                    slow.cancel();
+                    arrive(
+                            clientId,
+                            luggage == null ? () -> {} : () -> unpack(request, luggage, false));
+                });
     }
 
     /** No other node has the session: what is here of it goes on, unless one had it meanwhile. */

@@ -158,10 +158,10 @@ final class Aftermath {
             Published message = owned.getValue();
             InboundRecord record = new InboundRecord(session.core.number(), id);
             simulation.check(
-                    session.core.inbound().owns(id) == entries.inbound.contains(record),
+                    session.core.state().owns(id) == entries.inbound.contains(record),
                     "inbound %s is not as in the store",
                     id);
-            if (!session.core.inbound().owns(id)) {
+            if (!session.core.state().owns(id)) {
                 simulation.check(
                         !message.safe || message.refused, "acknowledged, not owned: %s", message);
                 simulation.check(!entries.hasMessage(message), "stored, not owned: %s", message);

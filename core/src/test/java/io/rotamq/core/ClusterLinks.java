@@ -59,6 +59,12 @@ final class ClusterLinks {
         breaks(b, a);
     }
 
+    /** Only the stream of the first breaks. */
+    void cutOneWay(String from, String to) {
+        cut.add(from + ">" + to);
+        breaks(from, to);
+    }
+
     private void breaks(String from, String to) {
         End end = ends.get(from);
         if (end != null) {
@@ -85,11 +91,11 @@ final class ClusterLinks {
         jammed.add(from + ">" + to);
     }
 
-    /** Lets one frame through a jam. */
-    void trickle(String from, String to) {
-        Runnable next = stream(from, to).poll();
-        if (next != null) {
-            next.run();
+    /** Lets what is in a jam through, up to so many frames. */
+    void trickle(String from, String to, int frames) {
+        Deque<Runnable> stream = stream(from, to);
+        for (int i = 0; i < frames && !stream.isEmpty(); i++) {
+            stream.remove().run();
         }
     }
 

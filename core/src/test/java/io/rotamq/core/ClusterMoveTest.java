@@ -277,13 +277,37 @@ class ClusterMoveTest {
         world = world(OfflineMembers.SKIP);
         subscriber("n2", "a", GROUP).drop();
         int most = GroupSettings.DEFAULTS.backlog().maximumMessages();
-        for (int i = 0; i < most; i += 50) {
-            ClusterClient filler = client(full, "filler" + i);
-            IntStream.range(0, 50).forEach(_ -> filler.publish("t", 1, ""));
-        }
+        fill(full, most);
         client("n1", "publisher").publish("t", 2, "last");
         world.settle();
         world.stop("n1");
         assertThat(client("n2", "a").news()).hasSize(most + 1).contains("last");
+    }
+
+    @Test
+    void aLongBacklogGoesToOneHeirThoughThatIsSlow() {
+        world = world(OfflineMembers.SKIP);
+        subscriber("n2", "a", GROUP).drop();
+        List<String> all = fill("n1", 5_000);
+        List<ClusterWorld.Box> heirs = List.of(world.box("n2"), world.box("n3"));
+        heirs.forEach(heir -> heir.storing = false);
+        for (int looks = 0; looks < 30; looks++) {
+            world.goesOnStopping("n1");
+            world.pass(50);
+        }
+        heirs.forEach(heir -> heir.storing = true);
+        world.stop("n1");
+        assertThat(client("n2", "a").news()).isEqualTo(all);
+    }
+
+    /** By many publishers, for each is slowed. */
+    private List<String> fill(String node, int messages) {
+        List<String> all = IntStream.range(0, messages).mapToObj(String::valueOf).toList();
+        for (int i = 0; i < messages; i += 50) {
+            ClusterClient filler = client(node, "filler" + i);
+            all.subList(i, i + 50).forEach(payload -> filler.publish("t", 1, payload));
+        }
+        world.settle();
+        return all;
     }
 }

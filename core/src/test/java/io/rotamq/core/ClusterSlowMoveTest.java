@@ -6,6 +6,9 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -90,7 +93,7 @@ class ClusterSlowMoveTest {
         queue(1, 5);
         world.links.jam("n1", "n2");
         ClusterClient back = client("n2", 0);
-        world.links.trickle("n1", "n2");
+        world.links.trickle("n1", "n2", 1);
         world.pass(3_000);
         breakStreams();
         world.links.release("n1", "n2");
@@ -110,10 +113,9 @@ class ClusterSlowMoveTest {
         world.links.jam("n1", "n2");
         List<ClusterClient> early = clients("n2", 8);
         assertThat(piecesSent()).as("one session of each shard").isEqualTo(2 * LARGE);
-        for (int second = 0; second < 45; second++) {
-            world.links.trickle("n1", "n2");
+        for (int second = 0; second < 20; second++) {
+            world.links.trickle("n1", "n2", 2);
             world.pass(1_000);
-            world.links.trickle("n1", "n2");
         }
         assertThat(early.getLast().connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         world.links.release("n1", "n2");
@@ -127,7 +129,7 @@ class ClusterSlowMoveTest {
 
     private long piecesSent() {
         return world.links.sent(Frame.Session.class).stream()
-                .filter(piece -> !piece.last())
+                .filter(piece -> !piece.last() && !piece.items().isEmpty())
                 .count();
     }
 
@@ -160,7 +162,7 @@ class ClusterSlowMoveTest {
         queue(1, 2);
         world.box("n1").storing = false;
         client("n2", 0).drop();
-        world.pass(31_000);
+        world.pass(301_000);
         ClusterClient back = client("n2", 0).subscribe("t", 2);
         assertThat(back.connack.sessionPresent()).isFalse();
         world.box("n1").storing = true;
@@ -178,5 +180,85 @@ class ClusterSlowMoveTest {
         assertThat(world.box("n1").dropped(DropReason.UNCERTAIN)).isEqualTo(2 * LARGE);
         assertThat(world.dropped()).isEqualTo(6 * LARGE);
         assertThat(world.box("n1").node.memoryUsed()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2", "n3"})
+    void aClientThatIsToldToComeAgainMayDoSoAtAnyNode(String node) {
+        queue(1, 2);
+        world.box("n1").storing = false;
+        client("n2", 0);
+        world.pass(11_000);
+        client(node, 0);
+        world.pass(100_000);
+        world.box("n1").storing = true;
+        world.pass(1_000);
+        assertGotAll(client(node, 0));
+    }
+
+    @Test
+    void aNodeThatHasPromisedTheSessionIsWaitedForThoughTheStreamToItIsDown() {
+        queue(1, 2);
+        world.box("n1").storing = false;
+        ClusterClient back = client("n2", 0);
+        world.pass(1_000);
+        world.links.cutOneWay("n2", "n1");
+        world.pass(5_000);
+        world.links.heal("n2", "n1");
+        world.box("n1").storing = true;
+        world.pass(1_000);
+        assertGotAll(back);
+    }
+
+    @Test
+    void theWillOfTheOldConnectionDoesNotWaitForTheSessionAndARefusedOneLeavesNone() {
+        ClusterClient witness = client("n3", 101).subscribe("w", 0);
+        connectWithWill("n1");
+        world.box("n1").storing = false;
+        connectWithWill("n2");
+        world.pass(11_000);
+        assertThat(witness.news()).containsExactly("n1");
+        new ClusterClient(world.box("n3").node, 0, "c0").connect(100, 60, true, null);
+        world.pass(5_000);
+        world.box("n1").storing = true;
+        world.pass(5_000);
+        assertThat(witness.news()).isEmpty();
+    }
+
+    @Test
+    void aClientThatHasWaitedLongHasItsWillInTheRegistryOnceItIsLetIn() {
+        ClusterClient witness = client("n3", 101).subscribe("w", 0);
+        queue(1, 0);
+        world.box("n1").storing = false;
+        connectWithWill("n2");
+        world.pass(5_000);
+        world.box("n1").storing = true;
+        world.pass(1_000);
+        world.kill("n2");
+        world.pass(10_000);
+        assertThat(witness.news()).containsExactly("n2");
+    }
+
+    private void connectWithWill(String node) {
+        Will will =
+                new Will(
+                        TopicName.of("w"),
+                        node.getBytes(StandardCharsets.UTF_8),
+                        0,
+                        false,
+                        0,
+                        -1,
+                        new byte[0]);
+        new ClusterClient(world.box(node).node, 0, "c0").connect(100, 3_600, false, will);
+        world.settle();
+    }
+
+    @Test
+    void sessionsThatWaitForTheirTurnAreNotSentToANodeThatHasGoneOnWithout() {
+        queue(6, LARGE);
+        world.links.hold("n1", "n2");
+        clients("n2", 6);
+        world.pass(2_000);
+        assertThat(piecesSent()).isLessThan(6 * LARGE);
     }
 }

@@ -62,14 +62,17 @@ final class Evacuation {
         return waiting.isEmpty();
     }
 
-    /** What is refused is sent again and again, so that only a new low is progress. */
+    /**
+     * What is refused is sent again and again, so that only a new low is progress. An heir that has
+     * not answered is slow, not full.
+     */
     private boolean isStuck(Group group) {
         Progress latest =
                 progress.merge(
                         group,
                         new Progress(group.pending(), home.now()),
                         (before, now) -> now.pending() < before.pending() ? now : before);
-        return home.now() - latest.since() >= PATIENCE;
+        return home.now() - latest.since() >= PATIENCE && !toMembers.isUnderWay(group);
     }
 
     private static String nextHeir(Group group, List<String> heirs) {

@@ -152,6 +152,11 @@ public sealed interface Frame {
         public static Session none(long id, boolean willDue) {
             return new Session(id, willDue, List.of(), true);
         }
+
+        /** Answers a {@link Reminder}: the question has come, and will be answered. */
+        public static Session later(long id, boolean willDue) {
+            return new Session(id, willDue, List.of(), false);
+        }
     }
 
     /**

@@ -58,8 +58,7 @@ public interface Link {
 
     /**
      * Milliseconds since anything came on a stream of the peer, if only a sign of life, which it
-     * gives however busy its shards are; {@link Long#MAX_VALUE} if there is no such stream. Any
-     * thread.
+     * gives however busy its shards are; {@link Long#MAX_VALUE} if that is not known. Any thread.
      */
     long silence(String node);
 }

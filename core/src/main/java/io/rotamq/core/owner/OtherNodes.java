@@ -18,13 +18,9 @@ public interface OtherNodes {
     long stream(String node);
 
     /**
-     * Milliseconds since the node gave a sign of life; {@link Long#MAX_VALUE} if there is no stream
-     * from it.
+     * Milliseconds since the node gave a sign of life; {@link Long#MAX_VALUE} if that is not known.
      */
     long silence(String node);
-
-    /** Changes whenever a piece of a session comes from the node, for whichever shard. */
-    long pieces(String node);
 
     /** Whether the registry has the node. */
     boolean isLive(String node);

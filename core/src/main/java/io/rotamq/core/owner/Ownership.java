@@ -91,6 +91,11 @@ public final class Ownership {
         }
     }
 
+    /** The client that it was acquired for has not been let in: it has no will yet. */
+    public void withdrawWill() {
+        record(written.expiry(), null);
+    }
+
     /** A will is due: {@code publish} runs on the shard, unless it has fallen to another node. */
     public void claim(long expiry, Will will, Runnable publish) {
         long seal = written.with(expiry, will).seal();

@@ -1,9 +1,8 @@
 package io.rotamq.core.owner;
 
 import io.rotamq.core.link.Frame;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Sessions that other nodes have asked this one for, and go on asking for until they have an
@@ -12,26 +11,33 @@ import java.util.Set;
 public final class Questions {
     private static final int REMEMBERED = 100_000;
 
-    /** Both guarded by this. What is open is bounded by the sessions that are here or awaited. */
-    private final Set<Request> open = new HashSet<>();
-
-    private final Map<Request, Boolean> willsDue = new Latest<>(REMEMBERED);
-
     /**
-     * Whether it comes for the first time; if it is closed, the node is told that nothing comes.
+     * What is said to a reminder; both guarded by this. What is open is bounded by the sessions
+     * that are here or awaited.
      */
+    private final Map<Request, Frame> open = new HashMap<>();
+
+    private final Map<Request, Frame> closed = new Latest<>(REMEMBERED);
+
+    /** Whether it comes for the first time; else the node is told how it stands. */
     public synchronized boolean isNew(Request request, OtherNodes others) {
-        Boolean willDue = willsDue.get(request);
-        if (willDue == null) {
-            return open.add(request);
+        Frame answer = open.getOrDefault(request, closed.get(request));
+        if (answer == null) {
+            promise(request, false);
+        } else {
+            others.send(request.node(), answer);
         }
-        others.send(request.node(), Frame.Session.none(request.id(), willDue));
-        return false;
+        return answer == null;
+    }
+
+    /** It will be answered; a will that is due need not wait for that. */
+    public synchronized void promise(Request request, boolean willDue) {
+        open.put(request, Frame.Session.later(request.id(), willDue));
     }
 
     /** Nothing more is sent for it. */
     public synchronized void close(Request request, boolean willDue) {
         open.remove(request);
-        willsDue.put(request, willDue);
+        closed.put(request, Frame.Session.none(request.id(), willDue));
     }
 }

@@ -29,10 +29,10 @@ public final class Takings {
      */
     private static final long LOOK = 100;
 
-    private static final long REMIND = 1_000;
+    private static final long REMIND = 500;
 
-    /** How long a session is waited for while others come, in milliseconds. */
-    private static final long LONGEST = 600_000;
+    /** How long a session is waited for that is promised, in milliseconds. */
+    private static final long LONGEST = 300_000;
 
     private final Loop loop;
     private final OtherNodes others;
@@ -112,11 +112,12 @@ public final class Takings {
         /** When the node was last known to be there. */
         private long alive = begun;
 
-        /** How many pieces of sessions have come from it, and when the latest did. */
-        private long pieces;
+        /** When it last said anything about this session. */
+        private long answered = begun;
 
-        private long advanced = begun;
         private boolean asked;
+        private boolean promised;
+        private boolean willPublished;
         private long askAgain = begun;
 
         Taking(OwnerRecord before, Frame.Take question, Found found) {
@@ -134,7 +135,7 @@ public final class Takings {
             }
             long left = alive + bearable() - now;
             if (left <= 0
-                    || now - advanced >= Math.max(patience, Courier.PATIENCE)
+                    || now - answered >= Math.max(patience, Courier.PATIENCE)
                     || now - begun >= LONGEST) {
                 goWithout();
             } else {
@@ -147,15 +148,15 @@ public final class Takings {
             if (now - looked > LOOK + patience / 2) {
                 // It is this node that stood still.
                 alive = now;
-            } else if (!question.discard() && before.expiry() > 0 && others.isReachable(node)) {
+            } else if (isWanted() && (promised || others.isReachable(node))) {
                 alive = now - Math.min(now - alive, others.silence(node));
             }
             looked = now;
-            long come = others.pieces(node);
-            if (come != pieces) {
-                pieces = come;
-                advanced = now;
-            }
+        }
+
+        /** Whether anything is lost by going on without. */
+        private boolean isWanted() {
+            return !question.discard() && before.expiry() > 0;
         }
 
         private void ask(long now) {
@@ -183,9 +184,17 @@ public final class Takings {
         }
 
         void add(Frame.Session piece) {
-            alive = loop.now();
+            boolean knows = others.process(request.node()) == before.incarnation();
+            if (knows && piece.willDue()) {
+                publishWill();
+            }
+            promised = true;
+            answered = loop.now();
+            if (isWanted() || !piece.items().isEmpty()) {
+                alive = answered;
+            }
             items.addAll(piece.items());
-            boolean none = piece.items().isEmpty();
+            boolean none = piece.last() && piece.items().isEmpty();
             Luggage luggage = piece.last() && !none ? Luggage.read(items) : null;
             if (luggage == null && !none) {
                 // More is to come; what a stream lost is sent again.
@@ -194,8 +203,7 @@ public final class Takings {
             if (luggage != null) {
                 verdicts.begin(request);
             }
-            boolean knows = others.process(request.node()) == before.incarnation();
-            end(knows ? piece.willDue() : before.isWillDue(question.discard()), luggage);
+            end(!knows && before.isWillDue(question.discard()), luggage);
         }
 
         /** The node does not answer: its client is served all the same. */
@@ -209,11 +217,18 @@ public final class Takings {
             if (timer != null) {
                 timer.cancel();
             }
-            Will will = before.will();
-            if (willDue && will != null) {
-                loop.publish(will, question.clientId());
+            if (willDue) {
+                publishWill();
             }
             found.found(request, luggage);
+        }
+
+        private void publishWill() {
+            Will will = before.will();
+            if (will != null && !willPublished) {
+                willPublished = true;
+                loop.publish(will, question.clientId());
+            }
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.rotamq.core.owner;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Lets large sessions go to a node one after the other: all at once they would fill the link, be in
@@ -35,31 +35,44 @@ public final class Transfers {
     private record Turn(long bytes, Transfer transfer) {}
 
     /** Begins a transfer of about so many bytes, now or when there is room. */
-    public void add(String to, long bytes, Transfer transfer) {
+    public void add(Request request, long bytes, Transfer transfer) {
         if (bytes <= SMALL) {
             transfer.begin(() -> {});
             return;
         }
-        Line line = lines.computeIfAbsent(to, _ -> new Line());
-        line.waiting.add(new Turn(bytes, transfer));
+        Line line = lines.computeIfAbsent(request.node(), _ -> new Line());
+        line.waiting.put(request, new Turn(bytes, transfer));
         line.advance();
     }
 
-    /** The process that asked is gone. */
+    /** The node has gone on without a session, which may wait here. */
+    public void refused(Request request) {
+        Line line = lines.get(request.node());
+        Turn turn = line == null ? null : line.waiting.remove(request);
+        if (turn != null) {
+            turn.transfer().abandon();
+        }
+    }
+
+    /** The process that asked is gone, or given up. */
     public void dead(String node) {
         Line line = lines.remove(node);
         while (line != null && !line.waiting.isEmpty()) {
-            line.waiting.remove().transfer().abandon();
+            line.next().transfer().abandon();
         }
     }
 
     private final class Line {
-        private final Deque<Turn> waiting = new ArrayDeque<>();
+        private final SequencedMap<Request, Turn> waiting = new LinkedHashMap<>();
         private long underWay;
+
+        Turn next() {
+            return waiting.pollFirstEntry().getValue();
+        }
 
         void advance() {
             while (underWay < WINDOW && !waiting.isEmpty()) {
-                Turn next = waiting.remove();
+                Turn next = next();
                 underWay += next.bytes();
                 next.transfer().begin(() -> end(next));
             }

@@ -200,7 +200,7 @@ public record ClusterSettings(
             wait(
                     "cluster.takeover-wait",
                     "1500ms",
-                    "How long CONNECT waits for a session that another node has.");
+                    "How long CONNECT waits for a session whose node gives no sign of life.");
 
     static final Section SECTION =
             new Section(
