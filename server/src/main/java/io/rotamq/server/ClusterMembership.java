@@ -243,7 +243,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 linked == null ? "" : linked.breaker().name().toLowerCase(Locale.ROOT),
                 registered == null ? 0 : registered.members(),
                 linked == null ? 0 : linked.queuedBytes(),
-                linked == null ? 0 : linked.roundTripNanos() / 1e6,
+                linked == null ? 0 : Math.round(linked.roundTripNanos() / 1e4) / 100.0,
                 linked == null ? 0 : linked.sent().frames(),
                 linked == null ? 0 : linked.received().frames(),
                 failure == null ? "" : failure);
