@@ -23,6 +23,7 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Progress;
 import io.rotamq.core.session.Restoration;
+import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.share.StoredMessages;
@@ -315,9 +316,7 @@ final class Recovery {
                         : node.group(filter.shareName(), filter.filter());
         boolean mayBeElsewhere = group == null && node.cluster() != null;
         if (filter != null && mayBeElsewhere && !record.begun()) {
-            Stored stored = Objects.requireNonNull(message.stored());
-            stored.restored();
-            node.orphans().add(filter, message, Keep.backlog(stored, record.group()));
+            node.orphans().add(filter, message, replay(record, message));
             return;
         }
         if (group == null || record.begun()) {
@@ -327,9 +326,13 @@ final class Recovery {
             node.shard(0).meter().drop(reason);
             return;
         }
+        waiting.add(new Waiting(group, message, replay(record, message)));
+    }
+
+    private static Keep replay(BacklogRecord record, Message message) {
         Stored stored = Objects.requireNonNull(message.stored());
         stored.restored();
-        waiting.add(new Waiting(group, message, Keep.backlog(stored, record.group())));
+        return Archive.replay(record, stored);
     }
 
     private record Waiting(Group group, Message message, Keep keep) {}

@@ -22,4 +22,9 @@ public record Keep(Stored stored, long session, long sequence, String group) {
     public Keep inBacklog() {
         return isBacklog() ? this : backlog(stored, group);
     }
+
+    /** The record that says so. */
+    public BacklogRecord owedToGroup(boolean begun) {
+        return new BacklogRecord(group, stored.id(), begun);
+    }
 }

@@ -69,29 +69,27 @@ final class Handlers {
     }
 
     /**
-     * A delivery is to be sent, be it the first of the queue; replies with its exchange.
+     * A delivery is to be sent, be it the first of the queue. Like the changes of acknowledgements
+     * it carries its reply, the exchange: one object less for each message.
      *
      * @param replayed whether it is a retained message that a new subscription gets
      */
-    static Decision<Outbound> send(
-            SessionState state, Waiting next, int packetId, boolean replayed) {
+    static Change.Sent send(SessionState state, Waiting next, int packetId, boolean replayed) {
         boolean waited = state.queue.isFirst(next);
         Keep before = next.keep();
         Keep keep = waited && state.diary.isInTurn(before) ? before : state.diary.place(next);
         Outbound outbound = new Outbound(next, keep, packetId, replayed);
-        return new Decision<>(outbound, new Change.Sent(outbound, before, waited));
+        return new Change.Sent(outbound, before, waited);
     }
 
-    /**
-     * Like the next two it replies with the exchange that is meant, and is null if there is none.
-     */
-    static @Nullable Decision<Outbound> puback(SessionState state, int packetId) {
+    /** Like the next two, null if there is no such exchange. */
+    static Change.@Nullable Finished puback(SessionState state, int packetId) {
         Outbound outbound = state.inflight.get(packetId);
         return finish(outbound != null && outbound.qos == 1 ? outbound : null);
     }
 
     /** A negative acknowledgement discards the message, for the group too [MQTT-4.8.2-6]. */
-    static @Nullable Decision<Outbound> pubrec(SessionState state, int packetId, ReasonCode code) {
+    static @Nullable Change pubrec(SessionState state, int packetId, ReasonCode code) {
         Outbound outbound = state.inflight.get(packetId);
         if (outbound == null || outbound.qos != 2) {
             return null;
@@ -99,19 +97,17 @@ final class Handlers {
         if (code.isError() && outbound.stage == Outbound.Stage.PUBLISHED) {
             return finish(outbound);
         }
-        return new Decision<>(outbound, new Change.Received(outbound));
+        return new Change.Received(outbound);
     }
 
-    static @Nullable Decision<Outbound> pubcomp(SessionState state, int packetId) {
+    static Change.@Nullable Finished pubcomp(SessionState state, int packetId) {
         Outbound outbound = state.inflight.get(packetId);
         return finish(
                 outbound != null && outbound.stage == Outbound.Stage.RELEASED ? outbound : null);
     }
 
-    private static @Nullable Decision<Outbound> finish(@Nullable Outbound outbound) {
-        return outbound == null
-                ? null
-                : new Decision<>(outbound, new Change.Finished(outbound, Fate.OVER));
+    private static Change.@Nullable Finished finish(@Nullable Outbound outbound) {
+        return outbound == null ? null : new Change.Finished(outbound, Fate.OVER);
     }
 
     /** Some of what waits is to leave the queue; replies with it, in order. */

@@ -236,14 +236,16 @@ final class Outbox {
         if (to == null) {
             return;
         }
-        Decision<Outbound> decision = Handlers.pubrec(state, packetId, reasonCode);
-        if (decision == null) {
-            port.meter().count(Counter.LATE_ACKS);
-            to.send(new Pubrel(packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, Details.NONE));
-        } else if (decision.change() instanceof Change.Received) {
-            wire.release(to, state.execute(decision));
-        } else {
-            finish(decision, reasonCode);
+        switch (Handlers.pubrec(state, packetId, reasonCode)) {
+            case Change.Received received -> {
+                state.execute(received);
+                wire.release(to, received.outbound());
+            }
+            case Change.Finished refused -> finish(refused, reasonCode);
+            case null, default -> {
+                port.meter().count(Counter.LATE_ACKS);
+                to.send(new Pubrel(packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, Details.NONE));
+            }
         }
     }
 
@@ -251,12 +253,13 @@ final class Outbox {
         finish(Handlers.pubcomp(state, packetId), ReasonCode.SUCCESS);
     }
 
-    private void finish(@Nullable Decision<Outbound> decision, ReasonCode reasonCode) {
-        if (decision == null) {
+    private void finish(Change.@Nullable Finished finished, ReasonCode reasonCode) {
+        if (finished == null) {
             port.meter().count(Counter.LATE_ACKS);
             return;
         }
-        Outbound outbound = state.execute(decision);
+        state.execute(finished);
+        Outbound outbound = finished.outbound();
         count(outbound.member, reasonCode);
         if (wire.isWronglyBlocked()) {
             session.writable();

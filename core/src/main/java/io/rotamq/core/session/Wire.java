@@ -111,7 +111,9 @@ final class Wire {
             transmit(to, new Outbound(next, null, 0, replayed), false);
             over(next);
         } else {
-            pass(to, state.execute(Handlers.send(state, next, inflight.nextId(), replayed)));
+            Change.Sent sent = Handlers.send(state, next, inflight.nextId(), replayed);
+            state.execute(sent);
+            pass(to, sent.outbound());
         }
     }
 

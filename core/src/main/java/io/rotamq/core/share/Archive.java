@@ -71,9 +71,8 @@ public final class Archive {
 
     /** A group is owed the message, and no durable session has it. */
     public Keep backlog(Message message, Group group) {
-        Keep keep = Keep.backlog(hold(message), group.toString());
-        put(keep, false);
-        return keep;
+        Stored stored = hold(message);
+        return execute(new BacklogRecord(group.toString(), stored.id(), false), stored);
     }
 
     /** What a durable session had goes back to its group. */
@@ -81,24 +80,29 @@ public final class Archive {
         if (keep == null || keep.isBacklog()) {
             return keep;
         }
-        Keep back = keep.inBacklog();
-        put(back, false);
+        Keep back = execute(keep.owedToGroup(false), keep.stored());
         erase(keep);
         return back;
     }
 
     /** A QoS 2 PUBLISH may be sent to a member whose session ends with the process. */
     public void begun(Keep backlog) {
-        put(backlog, true);
+        execute(backlog.owedToGroup(true), backlog.stored());
     }
 
     /** It was not sent after all: anybody may have it. */
     public void notBegun(Keep backlog) {
-        put(backlog, false);
+        execute(backlog.owedToGroup(false), backlog.stored());
     }
 
-    private void put(Keep backlog, boolean begun) {
-        new BacklogRecord(backlog.group(), backlog.stored().id(), begun).put(journal.record());
+    private Keep execute(BacklogRecord record, Stored stored) {
+        record.put(journal.record());
+        return replay(record, stored);
+    }
+
+    /** What a group is owed by a record, live and at recovery; the caller refers to the message. */
+    public static Keep replay(BacklogRecord record, Stored stored) {
+        return Keep.backlog(stored, record.group());
     }
 
     /** One reference less. */
