@@ -123,7 +123,8 @@ final class Receipt {
     private void write() {
         written = true;
         boolean wrote = mustCommit;
-        if (stored.isReferredTo()) {
+        boolean referredTo = !stored.releaseIfAlone();
+        if (referredTo) {
             archive.put(message, stored);
             wrote = true;
         }
@@ -135,7 +136,9 @@ final class Receipt {
         if (companion != null) {
             companion.run();
         }
-        archive.journal().afterHanding(() -> archive.release(stored));
+        if (referredTo) {
+            archive.journal().afterHanding(() -> archive.release(stored));
+        }
         if (wrote) {
             archive.journal().afterCommit(new Settling());
         } else {

@@ -152,4 +152,16 @@ class DurableReplayTest {
         assertThat(rest.getFirst()).isEqualTo(first + "!");
         assertThat(rest.stream().map(DurableReplayTest::payload)).contains("new");
     }
+
+    @Test
+    void oneThatIsSubscribedToInTheTurnOfItsPublishIsStoredForThatDelivery() {
+        Peer publisher = broker.peer(0, "p").connectFor(10);
+        Peer subscriber = broker.peer(0, "a").connectFor(10);
+        broker.settle();
+        publisher.publish("r/1", 2, 1, true, "1");
+        subscriber.subscribe("r/#", 1);
+        broker.settle();
+        broker.crash();
+        assertThat(publishes(again(10))).containsExactly("1/1/1!");
+    }
 }

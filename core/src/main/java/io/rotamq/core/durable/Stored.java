@@ -92,9 +92,12 @@ public final class Stored {
         return REFERENCES.decrementAndGet(this) == 0 && written;
     }
 
-    /** Whether anybody refers to it besides its publish, which is not settled. */
-    public boolean isReferredTo() {
-        return references > 1;
+    /**
+     * Its publish lets go of it unless others refer to it. In one step: who comes later must store
+     * it anew, not refer to what is never written.
+     */
+    public boolean releaseIfAlone() {
+        return REFERENCES.compareAndSet(this, 1, 0);
     }
 
     /** Whether nobody found in the store refers to it. */
