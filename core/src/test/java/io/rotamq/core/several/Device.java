@@ -65,6 +65,9 @@ final class Device {
     /** A clean start was not answered, and may have its effect at any time. */
     private boolean abandoned;
 
+    /** It left a CONNECT behind, which a node may read only after a fault. */
+    private boolean unanswered;
+
     private boolean clean;
     private @Nullable Host last;
     private int wires;
@@ -176,6 +179,7 @@ final class Device {
         if (!established) {
             doubtful |= clean || expiry == 0 || ledger.isRough();
             abandoned |= clean;
+            unanswered = true;
         }
         before.drop();
         wire = null;
@@ -305,6 +309,8 @@ final class Device {
             return;
         }
         established = true;
+        doubtful |= unanswered && ledger.isRough();
+        unanswered = false;
         ledger.connected(this, connack.sessionPresent(), clean || doubtful);
         if (!connack.sessionPresent() || doubtful || clean) {
             begins();
