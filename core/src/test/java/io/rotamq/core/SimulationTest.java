@@ -3,6 +3,8 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the whole core under seeds. A failure names its seed; {@code -Dsim.seed=N} runs that one
@@ -24,5 +26,12 @@ class SimulationTest {
             deliveries += SimulationRun.run(seed, STEPS).ledger.deliveries;
         }
         assertThat(deliveries).as("deliveries, lest nothing was tried").isGreaterThan(seeds);
+    }
+
+    /** Among them a change of rules between the two connections of a takeover. */
+    @ParameterizedTest
+    @ValueSource(longs = {3_011_790, 4_005_895, 1_798_174_569})
+    void keepsThemUnderSeedsThatOnceFoundAFault(long seed) {
+        SimulationRun.run(seed, 600);
     }
 }

@@ -54,6 +54,9 @@ public final class Session implements Recipient {
     /** The connection, if its client limits the size of packets. */
     private volatile @Nullable Connection limited;
 
+    /** Whether its connection is being replaced by another. */
+    private boolean suspended;
+
     /** Null unless its client came from another node; set by {@link Relocation}. */
     @Nullable Meeting meeting;
 
@@ -182,6 +185,7 @@ public final class Session implements Recipient {
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;
+        suspended = false;
         memberships.refresh();
         memberships.ask();
         memberships.tellRoom();
@@ -198,6 +202,7 @@ public final class Session implements Recipient {
 
     /** A connection is replaced by another of the same client: nothing is redispatched. */
     public void suspend() {
+        suspended |= online;
         online = false;
         limited = null;
         attachment = null;
@@ -209,6 +214,7 @@ public final class Session implements Recipient {
      * before they turn to others, so that nothing newer passes by it.
      */
     public void abandon() {
+        suspended = false;
         Fence fence = outbox.announce(memberships.successions());
         outbox.offerToGroups();
         outbox.close();
@@ -219,7 +225,7 @@ public final class Session implements Recipient {
 
     /** The rules of a group changed: what was kept for an absent member may go to others now. */
     public void reconsider(Member member) {
-        if (!online && !member.hasLeft() && !member.keepsTurn()) {
+        if (!online && !suspended && !member.hasLeft() && !member.keepsTurn()) {
             outbox.reconsider(member);
         }
     }
