@@ -130,7 +130,9 @@ final class Affinity {
                     to,
                     owner.member().recipient().clientId());
         }
-        owns(of, message, to);
+        if (!isLate(of.group(), message)) {
+            owns(of, message, to);
+        }
     }
 
     /**

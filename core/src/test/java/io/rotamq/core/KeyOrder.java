@@ -138,6 +138,7 @@ final class KeyOrder {
             if (holder != null
                     && holder.session != to
                     && holder.mayHaveMoved()
+                    && !completesAfterLeaving(holder.session, group)
                     && other.message.accepted < message.accepted
                     && other.message.link == message.link
                     && regime.isLatest(other.message)
@@ -194,5 +195,11 @@ final class KeyOrder {
             }
         }
         return false;
+    }
+
+    /** One that unsubscribed keeps what it has in flight for as long as its session lasts. */
+    private static boolean completesAfterLeaving(ModelSession session, Group group) {
+        return !session.hasEnded()
+                && session.subscriptions.keySet().stream().noneMatch(f -> Ledger.isOf(group, f));
     }
 }

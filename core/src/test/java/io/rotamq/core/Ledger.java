@@ -264,6 +264,7 @@ final class Ledger {
                             ? o.group != null && isOf(o.group, subscription.filter())
                             : isTo(o, session, subscription);
             if (found && !replay && (shared || !o.sent)) {
+                o.mayBeReplay = delivery.retain();
                 return o;
             }
         }
@@ -291,7 +292,8 @@ final class Ledger {
         } else {
             // Subscribed while the message was on its way between shards.
             simulation.check(
-                    message.obligations.stream().noneMatch(o -> isTo(o, session, subscription)),
+                    message.obligations.stream()
+                            .noneMatch(o -> isTo(o, session, subscription) && !o.mayBeReplay),
                     "a second copy: %s",
                     delivery);
         }

@@ -37,6 +37,9 @@ final class Obligation {
     /** A retained message, which does not stand for the copy of the publish itself. */
     boolean replayed;
 
+    /** With Retain As Published, what was taken for it may have been the retained message. */
+    boolean mayBeReplay;
+
     /** Acknowledged, or sent at QoS 0. */
     boolean finished;
 
