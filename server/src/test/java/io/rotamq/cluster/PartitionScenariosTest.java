@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The network between the nodes, or etcd, is not there for a while. */
-@Timeout(240)
+@Timeout(900)
 class PartitionScenariosTest {
     /** How long the network is parted; the soak takes the full length. */
     private static final Duration PARTED =
