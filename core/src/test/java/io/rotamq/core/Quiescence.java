@@ -244,7 +244,7 @@ final class Quiescence {
                                 .replayed());
         found.keySet().removeAll(simulation.wills.uncertain);
         expected.keySet().removeAll(simulation.wills.uncertain);
-        if (simulation.machine.crashes > 0) {
+        if (simulation.machine.crashes > 0 || simulation.scenario.isShortOfMemory()) {
             // The observer may have missed wills, and not know which is the last.
             found.keySet().removeIf(topic -> topic.startsWith("w/"));
             expected.keySet().removeIf(topic -> topic.startsWith("w/"));
