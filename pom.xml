@@ -23,6 +23,8 @@
     <module>core</module>
     <module>storage</module>
     <module>cluster</module>
+    <module>worker</module>
+    <module>tools</module>
     <module>server</module>
     <module>bench</module>
   </modules>
@@ -139,6 +141,16 @@
         <artifactId>rotamq-cluster</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-worker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-tools</artifactId>
+        <version>${project.version}</version>
       </dependency>
 
       <dependency>

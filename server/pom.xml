@@ -91,6 +91,10 @@
       <artifactId>rotamq-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-tools</artifactId>
+    </dependency>
+    <dependency>
       <!-- A disk whose power is cut. -->
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-storage</artifactId>
