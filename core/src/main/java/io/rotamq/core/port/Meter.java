@@ -1,17 +1,42 @@
 package io.rotamq.core.port;
 
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.mqtt.ReasonCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters of one shard. Written by the shard's loop alone, without a locked instruction; read
- * by anybody, a moment late.
+ * by anybody, a moment late. Drops and refusals also go to the {@link EventLog}, so none can be
+ * counted without being logged.
  */
 @SuppressWarnings("EnumOrdinal") // indexes of arrays that live as long as the process
 public final class Meter {
+    private static final List<ReasonCode> CODES = List.of(ReasonCode.values());
+    private static final List<EventType> DROP_EVENTS =
+            Arrays.stream(DropReason.values()).map(Meter::dropEvent).toList();
+    private static final List<EventType> REFUSAL_EVENTS =
+            Arrays.stream(Operation.values())
+                    .flatMap(operation -> CODES.stream().map(code -> refusalEvent(operation, code)))
+                    .toList();
+
     private final AtomicLongArray counters = new AtomicLongArray(Counter.values().length);
     private final AtomicLongArray dispatched = new AtomicLongArray(StrategyName.values().length);
     private final AtomicLongArray drops = new AtomicLongArray(DropReason.values().length);
+    private final AtomicLongArray refusals = new AtomicLongArray(REFUSAL_EVENTS.size());
+    private final EventLog events;
+
+    /** A meter that logs nothing. */
+    public Meter() {
+        this(EventLog.NONE);
+    }
+
+    public Meter(EventLog events) {
+        this.events = events;
+    }
 
     public void count(Counter counter) {
         add(counter, 1);
@@ -33,8 +58,41 @@ public final class Meter {
     }
 
     public void drop(DropReason reason, long n) {
-        int i = reason.ordinal();
-        drops.setOpaque(i, drops.getPlain(i) + n);
+        drop(reason, n, LogSubject.NODE, null);
+    }
+
+    public void drop(DropReason reason, LogSubject subject) {
+        drop(reason, 1, subject, null);
+    }
+
+    /**
+     * Counts and logs {@code n} discarded messages. Allocates only if a line is written.
+     *
+     * @param detail the {@code TopicName} of the message, or an explanation
+     */
+    public void drop(DropReason reason, long n, LogSubject subject, @Nullable Object detail) {
+        if (n > 0) {
+            int i = reason.ordinal();
+            drops.setOpaque(i, drops.getPlain(i) + n);
+            events.report(DROP_EVENTS.get(i), subject, n, detail);
+        }
+    }
+
+    /** Counts and logs a refusal under its MQTT 5 reason code, whatever the client's version. */
+    public void refuse(
+            Operation operation, ReasonCode code, LogSubject subject, @Nullable Object detail) {
+        int i = index(operation, code);
+        refusals.setOpaque(i, refusals.getPlain(i) + 1);
+        events.report(REFUSAL_EVENTS.get(i), subject, 1, detail);
+    }
+
+    /** Logs an event that is neither a drop nor a refusal; any thread. */
+    public void event(EventType type, LogSubject subject, @Nullable Object detail) {
+        events.report(type, subject, 1, detail);
+    }
+
+    public long refused(Operation operation, ReasonCode code) {
+        return refusals.getOpaque(index(operation, code));
     }
 
     public long value(StrategyName strategy) {
@@ -47,5 +105,21 @@ public final class Meter {
 
     public long dropped(DropReason reason) {
         return drops.getOpaque(reason.ordinal());
+    }
+
+    private static int index(Operation operation, ReasonCode code) {
+        return operation.ordinal() * CODES.size() + code.ordinal();
+    }
+
+    /** Drops that the clients asked for, by QoS 0 or an expiry, are no warnings. */
+    private static EventType dropEvent(DropReason reason) {
+        boolean expected = reason == DropReason.OFFLINE || reason == DropReason.EXPIRED;
+        return new EventType("message_dropped", reason.label(), !expected);
+    }
+
+    private static EventType refusalEvent(Operation operation, ReasonCode code) {
+        boolean expected =
+                code == ReasonCode.SESSION_TAKEN_OVER || code == ReasonCode.KEEP_ALIVE_TIMEOUT;
+        return new EventType(operation.event(), code.name().toLowerCase(Locale.ROOT), !expected);
     }
 }
