@@ -11,6 +11,16 @@ public interface Authenticator {
 
     Result authenticate(Connect connect, ConnectionInfo info);
 
+    /** Whether a client that was accepted earlier still has access, its password aside. */
+    default Result reauthenticate(Identity client) {
+        return Result.ACCEPTED;
+    }
+
+    /** Changes with a user's password. Connections made under another version are closed. */
+    default long credentialVersion(String username) {
+        return 0;
+    }
+
     /** The outcome; a refusal names the CONNACK reason code and a text for humans. */
     sealed interface Result {
         Result ACCEPTED = new Accepted();

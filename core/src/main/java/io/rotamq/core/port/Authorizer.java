@@ -17,12 +17,27 @@ public interface Authorizer {
                 public Decision subscribe(Identity client, TopicFilter filter) {
                     return Decision.ALLOWED;
                 }
+
+                @Override
+                public boolean allowsEverything() {
+                    return true;
+                }
             };
 
     Decision publish(Identity client, TopicName topic);
 
     /** The filter is the real one, without a share prefix. */
     Decision subscribe(Identity client, TopicFilter filter);
+
+    /** Whether the client may be a member of a share group. */
+    default Decision join(Identity client, String shareName, TopicFilter filter) {
+        return subscribe(client, filter);
+    }
+
+    /** True while there are no rules, so that existing sessions need not be checked again. */
+    default boolean allowsEverything() {
+        return false;
+    }
 
     /** Allowed, or denied with a reason for humans. */
     sealed interface Decision {

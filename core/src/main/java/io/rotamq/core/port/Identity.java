@@ -8,9 +8,14 @@ public record Identity(String clientId, @Nullable String username, ConnectionInf
         implements LogSubject {
     private static final ConnectionInfo NO_CONNECTION = new ConnectionInfo("", "", null);
 
-    /** The identity of a recovered or migrated session whose client has not connected here. */
+    /**
+     * The identity of a recovered or migrated session whose client has not connected here.
+     *
+     * @param username null or empty for an anonymous client
+     */
     public static Identity offline(String clientId, @Nullable String username) {
-        return new Identity(clientId, username, NO_CONNECTION);
+        boolean anonymous = username == null || username.isEmpty();
+        return new Identity(clientId, anonymous ? null : username, NO_CONNECTION);
     }
 
     @Override
