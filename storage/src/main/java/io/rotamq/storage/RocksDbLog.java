@@ -8,6 +8,7 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -17,12 +18,18 @@ import org.rocksdb.RocksDBException;
  * of an append comes: so there are no gaps, whatever was refused before. What the next append
  * starts from belongs to that thread; what readers may see is {@link #end}.
  *
- * <p>Keys: length and name of the log, then the offset (kind LOG), or {@code m} for epoch and first
- * offset, or {@code c} and the name of a cursor (kind CURSOR).
+ * <p>Keys: length and name of the log, then that of a {@link LogChunk} (kind LOG), or {@code m} for
+ * epoch and first offset, or {@code c} and the name of a cursor (kind CURSOR).
  */
 public final class RocksDbLog implements Log {
-    private static final int META = 'm';
+    static final int META = 'm';
     private static final int CURSOR = 'c';
+
+    /** Set in a stored position that is followed by the cursor's state, behind its length. */
+    private static final long HAS_STATE = Long.MIN_VALUE;
+
+    /** Chunks fetched at a time, which bounds how far a read overshoots its bytes. */
+    private static final int MAX_CHUNKS = 16;
 
     private final byte[] name;
     private final GroupCommit commits;
@@ -39,6 +46,9 @@ public final class RocksDbLog implements Log {
 
     /** Everything before it is committed. */
     private volatile long end;
+
+    /** Everything before it is trimmed, though the first chunk may still hold some of it. */
+    private volatile long start;
 
     private RocksDbLog(byte[] name, GroupCommit commits, Reads reads) {
         this.name = name;
@@ -72,7 +82,8 @@ public final class RocksDbLog implements Log {
                 Kind.LOG,
                 record(first),
                 record(Long.MAX_VALUE),
-                entry -> next = offset(entry.key()) + 1);
+                entry -> next = LogChunk.lastOffset(entry.key()) + 1);
+        start = first;
         end = next;
     }
 
@@ -124,9 +135,8 @@ public final class RocksDbLog implements Log {
             batch.deleteRange(Kind.LOG, record(next), record(Long.MAX_VALUE));
         }
         long from = next;
-        for (byte[] record : records) {
-            start(batch.put(Kind.LOG)).u64(next++).value().bytes(record).end();
-        }
+        LogChunk.put(batch, name, from, records);
+        next += records.size();
         return from;
     }
 
@@ -163,7 +173,12 @@ public final class RocksDbLog implements Log {
                     @Override
                     long fill(Batch batch) {
                         batch.essential().put(Kind.CURSOR).bytes(key).value();
-                        batch.u64(cursor.position());
+                        byte[] state = cursor.state();
+                        if (state.length == 0) {
+                            batch.u64(cursor.position());
+                        } else {
+                            batch.u64(cursor.position() | HAS_STATE).u32(state.length).bytes(state);
+                        }
                         for (long word : cursor.acknowledged()) {
                             batch.u64(word);
                         }
@@ -174,18 +189,56 @@ public final class RocksDbLog implements Log {
     }
 
     @Override
+    public void deleteCursor(long epoch, String reader, Answer answer) {
+        commits.submit(
+                new Work(0, answer) {
+                    @Override
+                    boolean isAllowed() {
+                        return isOwner(epoch);
+                    }
+
+                    @Override
+                    long fill(Batch batch) {
+                        batch.delete(
+                                Kind.CURSOR, key(CURSOR, reader.getBytes(StandardCharsets.UTF_8)));
+                        return 0;
+                    }
+                });
+    }
+
+    @Override
+    public void delete(long epoch, Answer answer) {
+        commits.submit(
+                new Work(0, answer) {
+                    @Override
+                    boolean isAllowed() {
+                        return isOwner(epoch);
+                    }
+
+                    @Override
+                    long fill(Batch batch) {
+                        batch.deleteRange(Kind.LOG, record(first), record(Long.MAX_VALUE));
+                        batch.deleteRange(Kind.CURSOR, key(0, new byte[0]), key(0xFF, new byte[0]));
+                        first = next;
+                        return first;
+                    }
+                });
+    }
+
+    @Override
     public void read(long from, int max, Reading reading) {
+        read(from, max, Integer.MAX_VALUE, reading);
+    }
+
+    @Override
+    public void read(long from, int max, int maxBytes, Reading reading) {
         long limit = end;
         reads.answer(
-                () -> reads.range(Kind.LOG, record(Math.min(from, limit)), record(limit), max),
-                new Reads.Answer<List<Store.Entry>>() {
+                () -> new Page(max, maxBytes).read(Math.max(from, start), limit),
+                new Reads.Answer<List<Entry>>() {
                     @Override
-                    public void read(List<Store.Entry> found) {
-                        reading.read(
-                                found.stream()
-                                        .map(e -> new Entry(offset(e.key()), e.value()))
-                                        .toList(),
-                                limit);
+                    public void read(List<Entry> found) {
+                        reading.read(found, limit);
                     }
 
                     @Override
@@ -216,18 +269,16 @@ public final class RocksDbLog implements Log {
     private static Cursor decode(byte[] value) {
         ByteBuffer fields = ByteBuffer.wrap(value);
         long position = fields.getLong();
+        byte[] state = new byte[(position & HAS_STATE) == 0 ? 0 : fields.getInt()];
+        fields.get(state);
         long[] acknowledged = new long[fields.remaining() / Long.BYTES];
         fields.asLongBuffer().get(acknowledged);
-        return new Cursor(position, acknowledged);
+        return new Cursor(position & ~HAS_STATE, acknowledged, state);
     }
 
     private long putMeta(Batch batch) {
         batch.put(Kind.CURSOR).bytes(key(META, new byte[0])).value().u64(owner).u64(first).end();
         return next;
-    }
-
-    private Batch start(Batch batch) {
-        return batch.u16(name.length).bytes(name);
     }
 
     private byte[] record(long offset) {
@@ -247,8 +298,44 @@ public final class RocksDbLog implements Log {
                 .array();
     }
 
-    private static long offset(byte[] key) {
-        return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    /** The result of one read, collected on the reading thread. */
+    private final class Page {
+        private final List<Entry> entries = new ArrayList<>();
+        private final int max;
+        private long room;
+
+        Page(int max, int maxBytes) {
+            this.max = max;
+            this.room = maxBytes;
+        }
+
+        List<Entry> read(long from, long limit) throws RocksDBException {
+            long at = from;
+            int wanted = 1;
+            while (at < limit && entries.size() < max) {
+                List<Store.Entry> chunks = reads.range(Kind.LOG, record(at), record(limit), wanted);
+                for (Store.Entry chunk : chunks) {
+                    if (!LogChunk.read(chunk.key(), chunk.value(), at, this::add)) {
+                        return entries;
+                    }
+                    at = LogChunk.lastOffset(chunk.key()) + 1;
+                    wanted = Math.clamp(room / (chunk.value().length + 1), 1, MAX_CHUNKS);
+                }
+                if (chunks.isEmpty()) {
+                    break;
+                }
+            }
+            return entries;
+        }
+
+        private boolean add(Entry entry) {
+            if (!entries.isEmpty() && entry.offset() != entries.getLast().offset() + 1) {
+                return false; // trimmed between two fetches
+            }
+            entries.add(entry);
+            room -= entry.record().length;
+            return entries.size() < max && room > 0;
+        }
     }
 
     /** Something done to the log when its turn comes. */
@@ -311,6 +398,7 @@ public final class RocksDbLog implements Log {
             }
             torn &= !mends;
             end = Math.max(end, next);
+            start = first;
             answer.done(result);
         }
 

@@ -47,8 +47,13 @@ public interface Log {
      * @param position everything before this offset is acknowledged
      * @param acknowledged bit n (the lowest of each word first) says that {@code position + n} is
      *     too; the array is nobody's to change
+     * @param state whatever else the reader keeps, opaque to the log
      */
-    record Cursor(long position, long[] acknowledged) {}
+    record Cursor(long position, long[] acknowledged, byte[] state) {
+        public Cursor(long position, long[] acknowledged) {
+            this(position, acknowledged, new byte[0]);
+        }
+    }
 
     /** Hears once where a cursor is. */
     interface CursorReading {
@@ -72,6 +77,14 @@ public interface Log {
     void read(long from, int max, Reading reading);
 
     /**
+     * Reads with a bound on memory: the result may end early, and should end with the record that
+     * reaches {@code maxBytes}. It is empty only if there is no record from that offset on.
+     */
+    default void read(long from, int max, int maxBytes, Reading reading) {
+        read(from, max, reading);
+    }
+
+    /**
      * Forgets what is before an offset; never beyond the end. The answer is the first offset that
      * is left.
      */
@@ -82,4 +95,14 @@ public interface Log {
 
     /** Where a reader is; {@code null} if it was never saved. */
     void cursor(String name, CursorReading reading);
+
+    /** Frees the space of a cursor whose name will not be used again. */
+    default void deleteCursor(long epoch, String name, Answer answer) {
+        saveCursor(epoch, name, new Cursor(0, new long[0]), answer);
+    }
+
+    /** Frees the records and cursors of a log whose name will not be used again. */
+    default void delete(long epoch, Answer answer) {
+        trim(epoch, Long.MAX_VALUE, answer);
+    }
 }

@@ -110,7 +110,9 @@ final class Answers {
                 hear(
                         cursor == null
                                 ? "no cursor"
-                                : cursor.position() + Arrays.toString(cursor.acknowledged()));
+                                : cursor.position()
+                                        + Arrays.toString(cursor.acknowledged())
+                                        + text(cursor.state()));
             }
 
             @Override

@@ -7,6 +7,7 @@ import io.rotamq.core.port.Log.Cursor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,6 +135,54 @@ public abstract class LogContract {
         assertThat(cursor("one")).isEqualTo("2[2]");
         assertThat(cursor("two")).isEqualTo("3[]");
         assertThat(cursor("three")).isEqualTo("no cursor");
+    }
+
+    @Test
+    public void remembersTheStateOfACursorUntilItIsDeleted() {
+        log.takeover(1, answers.answer("owner"));
+        save("one", new Cursor(1, new long[] {5}, new byte[] {'x', 'y'}));
+        save("two", new Cursor(2, new long[0], new byte[] {'z'}));
+        log.deleteCursor(1, "two", answers.answer("delete"));
+        settle();
+
+        assertThat(cursor("one")).isEqualTo("1[5]xy");
+        assertThat(cursor("two")).isEqualTo("no cursor");
+    }
+
+    @Test
+    public void deletesRecordsAndCursors() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, "a", "b");
+        save("one", new Cursor(1, new long[0]));
+        log.delete(1, answers.answer("delete"));
+        settle();
+
+        assertThat(read(0, 10)).startsWith("[]");
+        assertThat(cursor("one")).isEqualTo("no cursor");
+    }
+
+    @Test
+    public void readsAndTrimsInsideALargeAppend() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, IntStream.range(0, 20_000).mapToObj(i -> "r" + i).toArray(String[]::new));
+        trim(5_001);
+        close();
+        log = open();
+
+        assertThat(read(0, 10_000))
+                .isEqualTo(
+                        IntStream.range(5_001, 15_001).mapToObj(i -> i + ":r" + i).toList()
+                                + " end 20000");
+    }
+
+    @Test
+    public void readsARecordThatIsLargerThanTheBoundOnBytes() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, "large", "b");
+        log.read(0, 10, 1, answers.records());
+        settle();
+
+        assertThat(answers.heard().getLast()).startsWith("[0:large");
     }
 
     @Test

@@ -28,6 +28,20 @@ public final class MemoryLog implements Log {
         return done;
     }
 
+    /** Does the oldest request alone; false if there is none. */
+    public boolean step() {
+        Runnable work = queue.poll();
+        if (work != null) {
+            work.run();
+        }
+        return work != null;
+    }
+
+    /** How many records and cursors it holds. */
+    public int size() {
+        return records.size() + cursors.size();
+    }
+
     /** What the next process finds after a crash: none of what was queued. */
     public MemoryLog crash() {
         MemoryLog next = new MemoryLog();
@@ -124,6 +138,33 @@ public final class MemoryLog implements Log {
                         reading.failed(broken);
                     }
                 });
+    }
+
+    @Override
+    public void deleteCursor(long epoch, String name, Answer answer) {
+        queue.add(
+                () ->
+                        owned(
+                                epoch,
+                                answer,
+                                () -> {
+                                    cursors.remove(name);
+                                    return 0;
+                                }));
+    }
+
+    @Override
+    public void delete(long epoch, Answer answer) {
+        queue.add(
+                () ->
+                        owned(
+                                epoch,
+                                answer,
+                                () -> {
+                                    cursors.clear();
+                                    records.clear();
+                                    return end;
+                                }));
     }
 
     /** What an owner does to the log. */

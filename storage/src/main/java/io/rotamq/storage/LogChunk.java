@@ -1,0 +1,76 @@
+package io.rotamq.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.port.Store;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Consecutive records of a log in one RocksDB entry, whose cost hardly depends on its size. The key
+ * ends with the offset of the last record, so a seek finds the chunk of any offset, and with the
+ * number of records. The value is each record behind its length. A key without that number holds
+ * one bare record.
+ */
+final class LogChunk {
+    /** A chunk ends once it has this many bytes; reading one record reads its whole chunk. */
+    private static final int BYTES = 32 << 10;
+
+    private LogChunk() {}
+
+    /** Adds the records, of which the first gets {@code offset}, to a batch. */
+    static void put(Batch batch, byte[] name, long offset, List<byte[]> records) {
+        int from = 0;
+        while (from < records.size()) {
+            int to = from;
+            for (long bytes = 0; to < records.size() && bytes < BYTES; to++) {
+                bytes += Integer.BYTES + records.get(to).length;
+            }
+            batch.put(Store.Kind.LOG).u16(name.length).bytes(name);
+            batch.u64(offset + to - 1).u16(to - from).value();
+            for (; from < to; from++) {
+                byte[] record = records.get(from);
+                batch.u32(record.length).bytes(record);
+            }
+            batch.end();
+        }
+    }
+
+    static String logName(byte[] key) {
+        return new String(key, Short.BYTES, nameEnd(key) - Short.BYTES, UTF_8);
+    }
+
+    static long lastOffset(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(nameEnd(key));
+    }
+
+    /** Passes on the records from an offset; false as soon as the sink wants no more. */
+    static boolean read(byte[] key, byte[] value, long from, Predicate<Log.Entry> sink) {
+        long last = lastOffset(key);
+        int countAt = nameEnd(key) + Long.BYTES;
+        if (key.length == countAt) {
+            return last < from || sink.test(new Log.Entry(last, value));
+        }
+        ByteBuffer lengths = ByteBuffer.wrap(value);
+        int at = 0;
+        for (long offset = last - ByteBuffer.wrap(key).getChar(countAt) + 1;
+                offset <= last;
+                offset++) {
+            int start = at + Integer.BYTES;
+            at = start + lengths.getInt(at);
+            if (offset >= from
+                    && !sink.test(new Log.Entry(offset, Arrays.copyOfRange(value, start, at)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static int nameEnd(byte[] key) {
+        return Short.BYTES + ByteBuffer.wrap(key).getChar(0);
+    }
+}
