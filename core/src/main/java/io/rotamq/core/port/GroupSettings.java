@@ -5,21 +5,30 @@ package io.rotamq.core.port;
  *
  * @param rule what gave it these settings, for people: {@code default}, or the rule's patterns
  * @param maximumMembers sessions that may be in the group; a further one is refused
+ * @param retry what happens to messages that members fail to acknowledge
  */
 public record GroupSettings(
         String rule,
         Choice choice,
         OfflineMembers offlineMembers,
         BacklogLimits backlog,
-        int maximumMembers) {
+        int maximumMembers, RetryPolicy retry) {
 
     public static final GroupSettings DEFAULTS =
             new GroupSettings(
                     "default",
                     Choice.DEFAULT,
                     OfflineMembers.SKIP,
-                    BacklogLimits.DEFAULTS,
-                    1 << 20);
+                    BacklogLimits.DEFAULTS, 1 << 20, RetryPolicy.DEFAULTS);
+
+/** Of a group that redelivers at once, however often. */
+public GroupSettings(String rule, Choice choice, OfflineMembers offlineMembers, BacklogLimits backlog, int maximumMembers) {
+ this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
+}
+
+public GroupSettings withRetry(RetryPolicy policy) {
+ return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, policy);
+}
 
     /** How the member for the next message is picked. */
     public enum StrategyName {

@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.retry.FailureCounts;
+
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingSettings;
@@ -38,6 +40,7 @@ public final class Routes {
     private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
 
     private final int shards;
+private final FailureCounts failures = new FailureCounts();
     private volatile GroupRules rules;
 
     /** Set before the shards work. */
@@ -61,7 +64,10 @@ public final class Routes {
         laneKeeper = keeper;
     }
 
-    /** A number for a subscription that no other on this node has or had. */
+    /** Failed deliveries of all groups of the node. */
+public FailureCounts failures() { return failures; }
+
+/** A number for a subscription that no other on this node has or had. */
     public long nextGeneration() {
         return generations.incrementAndGet();
     }

@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.mqtt.ReasonCode;
+
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.port.CoreSettings;
@@ -42,7 +44,10 @@ public interface SessionPort {
     /** Messages wait in the session that may have to be dropped with time. */
     default void purges(Session session) {}
 
-    CoreSettings settings();
+    /** Closes the session's connection, if it has one; an MQTT 5 client is told why. */
+default void disconnect(Session session, ReasonCode code, String reason) {}
+
+CoreSettings settings();
 
     Meter meter();
 

@@ -1,5 +1,7 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.retry.DeadLetterSink;
+
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.strategy.Claim;
 import io.rotamq.core.strategy.Grant;
@@ -36,7 +38,12 @@ public interface GroupPort {
     /** A routing key is free that a delivery here held; another node keeps its lane. */
     default void freed(Group group, long identity) {}
 
-    /** Sends a message to the group's owner, for its backlog. */
+    /** Where the shard publishes dead letters; by default they have no subscribers. */
+default DeadLetterSink deadLetters() {
+ return (_, _, done) -> done.accept(DeadLetterSink.Outcome.UNMATCHED);
+}
+
+/** Sends a message to the group's owner, for its backlog. */
     void enqueue(Group group, Message message, @Nullable Keep keep);
 
     /** Tells the holder of an offered delivery that another member has it now. */

@@ -1,0 +1,25 @@
+package io.rotamq.core.retry;
+
+import java.util.function.Consumer;
+import io.rotamq.mqtt.topic.TopicName;
+
+/** Publishes dead letters. One per shard, used on that shard's loop. */
+@FunctionalInterface
+public interface DeadLetterSink {
+    /** What became of a dead letter. */
+    enum Outcome {
+        /** As safe as an acknowledged publish: the original may be deleted. */
+        PUBLISHED,
+        /** No subscription matches the topic. */
+        UNMATCHED,
+        /** No room in memory, in a backlog or on disk: keep the original and try again later. */
+        REFUSED
+    }
+
+    /**
+     * Routes a dead letter like any publish, so it must not be called during a delivery or another publish.
+     *
+     * @param done called once on the same shard, possibly before this returns
+     */
+    void publish(DeadLetter letter, TopicName topic, Consumer<Outcome> done);
+}

@@ -1,0 +1,18 @@
+package io.rotamq.core.retry;
+
+import java.util.Locale;
+
+/** Why a delivery attempt failed. */
+public enum FailureReason {
+    /** The consumer's connection ended before it acknowledged. */
+    DISCONNECTED,
+    /** The consumer did not acknowledge in time. */
+    ACK_TIMEOUT,
+    /** The consumer answered with a reason code of 0x80 or above. */
+    REJECTED;
+
+    /** In snake case, as dead letters and the log show it. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
