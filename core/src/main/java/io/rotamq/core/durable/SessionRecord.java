@@ -14,15 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param expiry Session Expiry Interval in seconds
  * @param away since when its client is away, milliseconds of the wall clock; {@link #CONNECTED}
  * @param will to be published when the connection is lost or its delay is over
+ * @param username of its latest CONNECT; empty for an anonymous client, null if not recorded
  */
 public record SessionRecord(
-        long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody) {
+        long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody, @Nullable String username) {
     public static final long CONNECTED = -1;
 
     private static final int VERSION = 1;
 
     /** The version of sessions that were sent to another node, which says how. */
     private static final int SENT = 2;
+
+    /** The version that also records the user. */
+    private static final int WITH_USER = 3;
 
     /** Whether another node may have the session as well; written down before it is sent. */
     public enum Custody {
@@ -31,6 +35,11 @@ public record SessionRecord(
         OFFERED,
         /** Sent to its new owner: it never goes on here. */
         GIVEN
+    }
+
+    /** A session whose user is not recorded. */
+    public SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody) {
+        this(id, clientId, expiry, away, will, custody, null);
     }
 
     /** A session that no other node was sent. */
@@ -45,12 +54,18 @@ public record SessionRecord(
      * @param id given to it alone
      */
     public static SessionRecord ofWill(long id, String clientId, long since, Will will) {
-        return new SessionRecord(id, clientId, 0, since, will);
+        return new SessionRecord(id, clientId, 0, since, will, Custody.HERE, will.username());
     }
 
     /** The same, as one that no other node was sent. */
     public SessionRecord here() {
-        return new SessionRecord(id, clientId, expiry, away, will);
+        return new SessionRecord(id, clientId, expiry, away, will, Custody.HERE, username);
+    }
+
+    /** The same session, and its will, belonging to that user. */
+    public SessionRecord withUsername(@Nullable String name) {
+        Will owned = will == null ? null : will.withUsername(name);
+        return new SessionRecord(id, clientId, expiry, away, owned, custody, name);
     }
 
     /** Whether it is a will apart from its session; a session that is away has an expiry. */
@@ -63,13 +78,18 @@ public record SessionRecord(
     }
 
     public void put(Batch batch) {
-        batch.put(Kind.SESSION).u64(id).value().u8(custody == Custody.HERE ? VERSION : SENT);
+        int withoutUser = custody == Custody.HERE ? VERSION : SENT;
+        batch.put(Kind.SESSION).u64(id).value().u8(username == null ? withoutUser : WITH_USER);
         Fields.text(batch, clientId);
         batch.varint(expiry).varint(away + 1);
         Will last = will;
         Fields.flag(batch, last != null);
         if (last != null) {
             write(last, batch);
+        }
+        if (username != null) {
+            Fields.text(batch, username);
+            Fields.flag(batch, custody != Custody.HERE);
         }
         if (custody != Custody.HERE) {
             Fields.flag(batch, custody == Custody.GIVEN);
@@ -101,17 +121,18 @@ public record SessionRecord(
 
     public static SessionRecord read(byte[] key, byte[] value) {
         long id = RecordReader.key(Kind.SESSION, key).u64();
-        RecordReader in = RecordReader.value(Kind.SESSION, value, SENT);
+        RecordReader in = RecordReader.value(Kind.SESSION, value, WITH_USER);
         String clientId = in.text();
         long expiry = in.varint();
         long away = in.varint() - 1;
         Will will = in.flag() ? readWill(in) : null;
         Custody custody = Custody.HERE;
-        if (in.version() == SENT) {
+        String username = in.version() == WITH_USER ? in.text() : null;
+        if (in.version() == SENT || (username != null && in.flag())) {
             custody = in.flag() ? Custody.GIVEN : Custody.OFFERED;
         }
         in.end();
-        return new SessionRecord(id, clientId, expiry, away, will, custody);
+        return new SessionRecord(id, clientId, expiry, away, will, custody).withUsername(username);
     }
 
     private static void write(Will will, Batch out) {

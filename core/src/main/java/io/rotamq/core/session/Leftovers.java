@@ -12,6 +12,8 @@ import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
 import io.rotamq.core.share.Pending;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -106,6 +108,37 @@ final class Leftovers {
         Returns returns = new Returns(port);
         returnQueued(other -> other == member, returns);
         returns.send();
+    }
+
+    /** See {@link Session#revoke}. */
+    void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
+        Predicate<Member> deniedMember =
+                m -> m.hasLeft() && deniedFilter.test(new SubscriptionFilter(m.group().shareName(), m.group().filter()));
+        Returns returns = new Returns(port);
+        for (Outbound o = inflight.first(); o != null; o = o.next) {
+            boolean toBeResent = o.stage == Stage.PUBLISHED && !(session.isOnline() && o.credited);
+            if (toBeResent && (o.member == null ? deniedTopic.test(o.message.topic()) : deniedMember.test(o.member))) {
+                revoke(o, returns);
+            }
+        }
+        returnQueued(deniedMember, returns);
+        for (Waiting each : dequeue(w -> w.member() == null && deniedTopic.test(w.message().topic()), Fate.OVER)) {
+            port.meter().drop(DropReason.NOT_AUTHORIZED, 1, session, each.message().topic());
+        }
+        returns.send();
+    }
+
+    private void revoke(Outbound outbound, Returns returns) {
+        Offer offer = outbound.offer;
+        if (offer != null && (outbound.keep == null || !offer.reclaim())) {
+            state.execute(new Change.Finished(outbound, Fate.TAKEN));
+        } else if (outbound.member != null) {
+            outbound.offer = null;
+            end(outbound, returns);
+        } else {
+            state.execute(new Change.Finished(outbound, Fate.OVER));
+            port.meter().drop(DropReason.NOT_AUTHORIZED, 1, session, outbound.message.topic());
+        }
     }
 
     /** Another node is sent all that there is now. */

@@ -5,6 +5,8 @@ import io.rotamq.core.index.Replay;
 import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Hold;
@@ -19,8 +21,12 @@ import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * and waiting, inbound QoS 2 identifiers. Created on the shard of the loop that accepted its client
  * and owned by it to the end; groups on other shards read only what {@link Recipient} shows.
  */
-public final class Session implements Recipient {
+public final class Session implements Recipient, LogSubject {
     /** Session Expiry Interval of a session that never expires, in seconds. */
     public static final long NEVER = 0xFFFF_FFFFL;
 
@@ -56,6 +62,9 @@ public final class Session implements Recipient {
 
     /** Whether its connection is being replaced by another. */
     private boolean suspended;
+
+    /** Of the latest connection to this node; null if there was none. */
+    private @Nullable Identity identity;
 
     /** Null unless its client came from another node; set by {@link Relocation}. */
     @Nullable Meeting meeting;
@@ -113,6 +122,27 @@ public final class Session implements Recipient {
         return connection == null
                 || connection.fits(
                         message.publish(), message.publish().messageExpiry(), grant.identifiers());
+    }
+
+    /** The client that is connected, or was last. */
+    public Identity identity() {
+        return identity != null ? identity : Identity.offline(clientId, state.record().username());
+    }
+
+    /** To be called before {@link SessionState#connected}, which stores the user name. */
+    public void identify(Identity client) {
+        identity = client;
+        state.username(Objects.requireNonNullElse(client.username(), ""));
+    }
+
+    @Override
+    public void logFields(BiConsumer<String, String> fields) {
+        identity().logFields(fields);
+    }
+
+    @Override
+    public Object logKey() {
+        return clientId;
     }
 
     public Footprint footprint() {
@@ -402,6 +432,24 @@ public final class Session implements Recipient {
             fence.lift();
         }
         return true;
+    }
+
+    /**
+     * Removes the subscriptions and deliveries that the client may no longer have. Messages of
+     * groups go to other members. Deliveries sent on the current connection stay in flight.
+     *
+     * @param deniedTopic asked about plain deliveries, after the subscriptions were removed
+     */
+    public void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
+        List<SubscriptionFilter> denied =
+                subscriptions().stream().map(Subscription::filter).filter(deniedFilter).toList();
+        Fence fence = outbox.announce(denied.isEmpty() ? List.of() : memberships.successions());
+        for (SubscriptionFilter filter : denied) {
+            state.execute(new Change.Left(filter));
+            outbox.stopReplay(filter);
+        }
+        outbox.leftovers().revoke(deniedFilter, deniedTopic);
+        fence.lift();
     }
 
     /** Tells the groups which hold messages that this session can take some. */

@@ -85,6 +85,11 @@ public final class SessionState {
         execute(Handlers.describe(this, expiry, SessionRecord.CONNECTED, will, record.custody()));
     }
 
+    /** Sets the user that the next description of the session records. */
+    void username(@Nullable String name) {
+        record = record.withUsername(name);
+    }
+
     /** DISCONNECT with another Session Expiry Interval, in seconds. */
     public void expiry(long seconds) {
         execute(Handlers.describe(this, seconds, record.away(), record.will(), record.custody()));
