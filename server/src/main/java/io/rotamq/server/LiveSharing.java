@@ -1,5 +1,7 @@
 package io.rotamq.server;
 
+import java.util.ArrayList;
+
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.rule.Rulebook;
@@ -29,7 +31,7 @@ final class LiveSharing implements Sharing {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSharing.class);
 
     private final Node node;
-    private final SharingRules configured;
+    private SharingRules configured;
     private final StoredRules stored;
     private final @Nullable AgreedRules agreed;
     private volatile SharingRules rules;
@@ -71,7 +73,15 @@ final class LiveSharing implements Sharing {
         }
     }
 
-    /** What the cluster has agreed on holds here, too. */
+    /** Takes over the defaults and rules of a reloaded file; rules set while running stay. */
+synchronized void reconfigure(SharingRules reloaded) {
+ List<SharingRule> oldestFirst = new ArrayList<>(rules.running().reversed());
+ rules.runningDefault().ifPresent(oldestFirst::add);
+ configured = reloaded;
+ apply(reloaded.replaced(oldestFirst));
+}
+
+/** What the cluster has agreed on holds here, too. */
     private synchronized void adopt() {
         AgreedRules.Understood now = agreed == null ? null : agreed.rules();
         if (now == null) {
