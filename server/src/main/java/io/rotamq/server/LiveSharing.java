@@ -1,7 +1,5 @@
 package io.rotamq.server;
 
-import java.util.ArrayList;
-
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.rule.Rulebook;
@@ -13,6 +11,7 @@ import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.Glob;
 import io.rotamq.server.config.SharingRule;
 import io.rotamq.server.config.SharingRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -74,14 +73,14 @@ final class LiveSharing implements Sharing {
     }
 
     /** Takes over the defaults and rules of a reloaded file; rules set while running stay. */
-synchronized void reconfigure(SharingRules reloaded) {
- List<SharingRule> oldestFirst = new ArrayList<>(rules.running().reversed());
- rules.runningDefault().ifPresent(oldestFirst::add);
- configured = reloaded;
- apply(reloaded.replaced(oldestFirst));
-}
+    synchronized void reconfigure(SharingRules reloaded) {
+        List<SharingRule> oldestFirst = new ArrayList<>(rules.running().reversed());
+        rules.runningDefault().ifPresent(oldestFirst::add);
+        configured = reloaded;
+        apply(reloaded.replaced(oldestFirst));
+    }
 
-/** What the cluster has agreed on holds here, too. */
+    /** What the cluster has agreed on holds here, too. */
     private synchronized void adopt() {
         AgreedRules.Understood now = agreed == null ? null : agreed.rules();
         if (now == null) {

@@ -17,7 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param username of its latest CONNECT; empty for an anonymous client, null if not recorded
  */
 public record SessionRecord(
-        long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody, @Nullable String username) {
+        long id,
+        String clientId,
+        long expiry,
+        long away,
+        @Nullable Will will,
+        Custody custody,
+        @Nullable String username) {
     public static final long CONNECTED = -1;
 
     private static final int VERSION = 1;
@@ -38,7 +44,13 @@ public record SessionRecord(
     }
 
     /** A session whose user is not recorded. */
-    public SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will, Custody custody) {
+    public SessionRecord(
+            long id,
+            String clientId,
+            long expiry,
+            long away,
+            @Nullable Will will,
+            Custody custody) {
         this(id, clientId, expiry, away, will, custody, null);
     }
 

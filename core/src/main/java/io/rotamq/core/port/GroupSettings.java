@@ -12,23 +12,31 @@ public record GroupSettings(
         Choice choice,
         OfflineMembers offlineMembers,
         BacklogLimits backlog,
-        int maximumMembers, RetryPolicy retry) {
+        int maximumMembers,
+        RetryPolicy retry) {
 
     public static final GroupSettings DEFAULTS =
             new GroupSettings(
                     "default",
                     Choice.DEFAULT,
                     OfflineMembers.SKIP,
-                    BacklogLimits.DEFAULTS, 1 << 20, RetryPolicy.DEFAULTS);
+                    BacklogLimits.DEFAULTS,
+                    1 << 20,
+                    RetryPolicy.DEFAULTS);
 
-/** Of a group that redelivers at once, however often. */
-public GroupSettings(String rule, Choice choice, OfflineMembers offlineMembers, BacklogLimits backlog, int maximumMembers) {
- this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
-}
+    /** Of a group that redelivers at once, however often. */
+    public GroupSettings(
+            String rule,
+            Choice choice,
+            OfflineMembers offlineMembers,
+            BacklogLimits backlog,
+            int maximumMembers) {
+        this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
+    }
 
-public GroupSettings withRetry(RetryPolicy policy) {
- return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, policy);
-}
+    public GroupSettings withRetry(RetryPolicy policy) {
+        return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, policy);
+    }
 
     /** How the member for the next message is picked. */
     public enum StrategyName {

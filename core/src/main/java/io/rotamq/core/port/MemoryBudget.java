@@ -53,27 +53,33 @@ public final class MemoryBudget {
     }
 
     /** Whether more than half is used. Below that nobody is near its {@link #quota}. */
-public boolean isUnderPressure() {
- return used.get() > limit / 2;
-}
+    public boolean isUnderPressure() {
+        return used.get() > limit / 2;
+    }
 
-/**
- * How many bytes one group or session may hold now: three quarters of what the others leave, so that some always stays free (dynamic thresholds, as in shared-memory switches). The last eighth of the budget is reserved for consumers that are online.
- *
- * @param held bytes that it holds already
- */
-public long quota(long held, boolean online) {
- long others = Math.max(0, used.get() - held);
- long available = Math.max(0, (online ? limit : limit - limit / 8) - others);
- return available - available / 4;
-}
+    /**
+     * How many bytes one group or session may hold now: three quarters of what the others leave, so
+     * that some always stays free (dynamic thresholds, as in shared-memory switches). The last
+     * eighth of the budget is reserved for consumers that are online.
+     *
+     * @param held bytes that it holds already
+     */
+    public long quota(long held, boolean online) {
+        long others = Math.max(0, used.get() - held);
+        long available = Math.max(0, (online ? limit : limit - limit / 8) - others);
+        return available - available / 4;
+    }
 
-/** Why the node's health is degraded; empty if memory gives no cause. */
-public String problem() {
- return isUnderPressure() ? "queued messages use " + 100 * used.get() / Math.max(1, limit) + "% of limits.memory" : "";
-}
+    /** Why the node's health is degraded; empty if memory gives no cause. */
+    public String problem() {
+        return isUnderPressure()
+                ? "queued messages use "
+                        + 100 * used.get() / Math.max(1, limit)
+                        + "% of limits.memory"
+                : "";
+    }
 
-public long used() {
+    public long used() {
         return used.get();
     }
 

@@ -1,7 +1,7 @@
 package io.rotamq.core.port;
 
-import org.jspecify.annotations.Nullable;
 import io.rotamq.mqtt.topic.TopicName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What happens to a message that its consumers fail to acknowledge.
@@ -11,7 +11,11 @@ import io.rotamq.mqtt.topic.TopicName;
  * @param maximumDelay longest back-off between two attempts, in milliseconds; 0 for none
  * @param deadLetterTopic where a message that is given up is published; null to drop it
  */
-public record RetryPolicy(long ackTimeout, int maximumAttempts, long maximumDelay, @Nullable TopicName deadLetterTopic) {
+public record RetryPolicy(
+        long ackTimeout,
+        int maximumAttempts,
+        long maximumDelay,
+        @Nullable TopicName deadLetterTopic) {
     /** Unlimited attempts, with a back-off of up to a minute. */
     public static final RetryPolicy DEFAULTS = new RetryPolicy(0, 0, 60_000, null);
 
@@ -27,10 +31,14 @@ public record RetryPolicy(long ackTimeout, int maximumAttempts, long maximumDela
     }
 
     /**
-     * Milliseconds until the next attempt. The first two retries are immediate, because a lost connection is rarely the message's fault; with limited attempts only the first is, so that one incident does not use them all up.
+     * Milliseconds until the next attempt. The first two retries are immediate, because a lost
+     * connection is rarely the message's fault; with limited attempts only the first is, so that
+     * one incident does not use them all up.
      */
     public long delayAfter(int failures) {
         int doublings = failures - (maximumAttempts > 0 ? 2 : 3);
-        return doublings < 0 ? 0 : Math.min(maximumDelay, FIRST_DELAY << Math.min(doublings, MOST_DOUBLINGS));
+        return doublings < 0
+                ? 0
+                : Math.min(maximumDelay, FIRST_DELAY << Math.min(doublings, MOST_DOUBLINGS));
     }
 }

@@ -1,16 +1,17 @@
 package io.rotamq.core.retry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 
 /**
  * A message that a subscription gave up.
  *
  * @param publisher client identifier of the original's publisher
- * @param subscription that gave it up, as {@code $share/name/filter}; it does not receive the dead letter
+ * @param subscription that gave it up, as {@code $share/name/filter}; it does not receive the dead
+ *     letter
  */
 public record DeadLetter(Publish original, String publisher, String subscription, Failure failure) {
     /** The client identifier under which dead letters are published, stored and forwarded. */
@@ -33,7 +34,8 @@ public record DeadLetter(Publish original, String publisher, String subscription
         append(properties, "dead-letter-consumer", failure.consumer());
         append(properties, "dead-letter-reason", failure.reason().label());
         append(properties, "dead-letter-attempts", Integer.toString(failure.attempts()));
-        return new Publish(topic, original.payload(), 1, false, false, 0, -1, properties.toByteArray());
+        return new Publish(
+                topic, original.payload(), 1, false, false, 0, -1, properties.toByteArray());
     }
 
     private static void append(ByteArrayOutputStream out, String name, String value) {

@@ -1,7 +1,7 @@
 package io.rotamq.core.retry;
 
-import java.util.function.Consumer;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.function.Consumer;
 
 /** Publishes dead letters. One per shard, used on that shard's loop. */
 @FunctionalInterface
@@ -17,7 +17,8 @@ public interface DeadLetterSink {
     }
 
     /**
-     * Routes a dead letter like any publish, so it must not be called during a delivery or another publish.
+     * Routes a dead letter like any publish, so it must not be called during a delivery or another
+     * publish.
      *
      * @param done called once on the same shard, possibly before this returns
      */

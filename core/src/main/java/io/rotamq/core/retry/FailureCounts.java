@@ -1,10 +1,13 @@
 package io.rotamq.core.retry;
 
-import java.util.LinkedHashMap;
 import io.rotamq.core.strategy.Message;
+import java.util.LinkedHashMap;
 
 /**
- * How often messages went unacknowledged on this node. Kept apart from the messages, so that a successful delivery costs nothing and a message that returns from another node is recognised. Bounded: the entry that failed least recently is forgotten. Shared by all shards, and locked only when a connection ends.
+ * How often messages went unacknowledged on this node. Kept apart from the messages, so that a
+ * successful delivery costs nothing and a message that returns from another node is recognised.
+ * Bounded: the entry that failed least recently is forgotten. Shared by all shards, and locked only
+ * when a connection ends.
  */
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;

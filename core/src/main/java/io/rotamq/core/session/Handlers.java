@@ -28,7 +28,8 @@ final class Handlers {
         SessionRecord before = state.record();
         long id = before.id() == 0 && expiry > 0 ? state.diary.nextNumber() : before.id();
         return new Change.Described(
-                new SessionRecord(id, before.clientId(), expiry, away, will, custody, before.username()));
+                new SessionRecord(
+                        id, before.clientId(), expiry, away, will, custody, before.username()));
     }
 
     /** SUBSCRIBE to one filter. */

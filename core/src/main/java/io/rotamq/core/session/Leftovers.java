@@ -113,16 +113,26 @@ final class Leftovers {
     /** See {@link Session#revoke}. */
     void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         Predicate<Member> deniedMember =
-                m -> m.hasLeft() && deniedFilter.test(new SubscriptionFilter(m.group().shareName(), m.group().filter()));
+                m ->
+                        m.hasLeft()
+                                && deniedFilter.test(
+                                        new SubscriptionFilter(
+                                                m.group().shareName(), m.group().filter()));
         Returns returns = new Returns(port);
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             boolean toBeResent = o.stage == Stage.PUBLISHED && !(session.isOnline() && o.credited);
-            if (toBeResent && (o.member == null ? deniedTopic.test(o.message.topic()) : deniedMember.test(o.member))) {
+            if (toBeResent
+                    && (o.member == null
+                            ? deniedTopic.test(o.message.topic())
+                            : deniedMember.test(o.member))) {
                 revoke(o, returns);
             }
         }
         returnQueued(deniedMember, returns);
-        for (Waiting each : dequeue(w -> w.member() == null && deniedTopic.test(w.message().topic()), Fate.OVER)) {
+        for (Waiting each :
+                dequeue(
+                        w -> w.member() == null && deniedTopic.test(w.message().topic()),
+                        Fate.OVER)) {
             port.meter().drop(DropReason.NOT_AUTHORIZED, 1, session, each.message().topic());
         }
         returns.send();

@@ -1,11 +1,10 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.retry.FailureCounts;
-
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.SharingSettings.GroupRules;
+import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.LaneKeeper;
 import io.rotamq.core.share.Member;
@@ -40,7 +39,7 @@ public final class Routes {
     private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
 
     private final int shards;
-private final FailureCounts failures = new FailureCounts();
+    private final FailureCounts failures = new FailureCounts();
     private volatile GroupRules rules;
 
     /** Set before the shards work. */
@@ -65,9 +64,11 @@ private final FailureCounts failures = new FailureCounts();
     }
 
     /** Failed deliveries of all groups of the node. */
-public FailureCounts failures() { return failures; }
+    public FailureCounts failures() {
+        return failures;
+    }
 
-/** A number for a subscription that no other on this node has or had. */
+    /** A number for a subscription that no other on this node has or had. */
     public long nextGeneration() {
         return generations.incrementAndGet();
     }

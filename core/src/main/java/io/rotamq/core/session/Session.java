@@ -440,7 +440,8 @@ public final class Session implements Recipient, LogSubject {
      *
      * @param deniedTopic asked about plain deliveries, after the subscriptions were removed
      */
-    public void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
+    public void revoke(
+            Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         List<SubscriptionFilter> denied =
                 subscriptions().stream().map(Subscription::filter).filter(deniedFilter).toList();
         Fence fence = outbox.announce(denied.isEmpty() ? List.of() : memberships.successions());

@@ -1,7 +1,5 @@
 package io.rotamq.core.session;
 
-import io.rotamq.mqtt.ReasonCode;
-
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.port.CoreSettings;
@@ -13,6 +11,7 @@ import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +44,9 @@ public interface SessionPort {
     default void purges(Session session) {}
 
     /** Closes the session's connection, if it has one; an MQTT 5 client is told why. */
-default void disconnect(Session session, ReasonCode code, String reason) {}
+    default void disconnect(Session session, ReasonCode code, String reason) {}
 
-CoreSettings settings();
+    CoreSettings settings();
 
     Meter meter();
 

@@ -1,8 +1,7 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.retry.DeadLetterSink;
-
 import io.rotamq.core.durable.Keep;
+import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.Claim;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -39,11 +38,11 @@ public interface GroupPort {
     default void freed(Group group, long identity) {}
 
     /** Where the shard publishes dead letters; by default they have no subscribers. */
-default DeadLetterSink deadLetters() {
- return (_, _, done) -> done.accept(DeadLetterSink.Outcome.UNMATCHED);
-}
+    default DeadLetterSink deadLetters() {
+        return (_, _, done) -> done.accept(DeadLetterSink.Outcome.UNMATCHED);
+    }
 
-/** Sends a message to the group's owner, for its backlog. */
+    /** Sends a message to the group's owner, for its backlog. */
     void enqueue(Group group, Message message, @Nullable Keep keep);
 
     /** Tells the holder of an offered delivery that another member has it now. */

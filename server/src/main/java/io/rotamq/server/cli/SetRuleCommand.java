@@ -79,17 +79,29 @@ final class SetRuleCommand extends GroupsCommand.Asking {
             description = "How long publishers are slowed before the oldest are dropped.")
     private @Nullable String slowLimit;
 
-@Option(names = "--ack-timeout", paramLabel = "T", description = "How long a member may take to acknowledge; 0s for no limit.")
-private @Nullable String ackTimeout;
+    @Option(
+            names = "--ack-timeout",
+            paramLabel = "T",
+            description = "How long a member may take to acknowledge; 0s for no limit.")
+    private @Nullable String ackTimeout;
 
-@Option(names = "--max-attempts", paramLabel = "N", description = "Failed attempts after which a message is given up; 0 for no limit.")
-private @Nullable String maxAttempts;
+    @Option(
+            names = "--max-attempts",
+            paramLabel = "N",
+            description = "Failed attempts after which a message is given up; 0 for no limit.")
+    private @Nullable String maxAttempts;
 
-@Option(names = "--max-retry-delay", paramLabel = "T", description = "The longest delay between two attempts.")
-private @Nullable String maxRetryDelay;
+    @Option(
+            names = "--max-retry-delay",
+            paramLabel = "T",
+            description = "The longest delay between two attempts.")
+    private @Nullable String maxRetryDelay;
 
-@Option(names = "--dead-letter-topic", paramLabel = "TOPIC", description = "Where a message that is given up is published.")
-private @Nullable String deadLetterTopic;
+    @Option(
+            names = "--dead-letter-topic",
+            paramLabel = "TOPIC",
+            description = "Where a message that is given up is published.")
+    private @Nullable String deadLetterTopic;
 
     SetRuleCommand(Surroundings surroundings) {
         super(surroundings);
@@ -123,10 +135,10 @@ private @Nullable String deadLetterTopic;
         put(texts, "backlog.high-water", highWater);
         put(texts, "backlog.slow-limit", slowLimit);
         put(texts, "ack-timeout", ackTimeout);
-put(texts, "max-attempts", maxAttempts);
-put(texts, "max-retry-delay", maxRetryDelay);
-put(texts, "dead-letter-topic", deadLetterTopic);
-return texts;
+        put(texts, "max-attempts", maxAttempts);
+        put(texts, "max-retry-delay", maxRetryDelay);
+        put(texts, "dead-letter-topic", deadLetterTopic);
+        return texts;
     }
 
     private static void put(Map<String, String> texts, String key, @Nullable String value) {

@@ -132,7 +132,8 @@ final class GroupOptions {
     static List<Setting<?>> all(Setting<StrategyName> strategy) {
         List<Setting<?>> all = new ArrayList<>();
         all.add(strategy);
-        all.addAll(COMMON); all.addAll(RetryOptions.ALL);
+        all.addAll(COMMON);
+        all.addAll(RetryOptions.ALL);
         return List.copyOf(all);
     }
 
@@ -154,7 +155,8 @@ final class GroupOptions {
         limits.put("high-water", backlog.highWater());
         Duration slowLimit = Duration.ofMillis(backlog.slowLimit());
         limits.put("slow-limit", BACKLOG_SLOW_LIMIT.kind().show(slowLimit));
-        words.put("backlog", limits); words.putAll(RetryOptions.describe(settings.retry()));
+        words.put("backlog", limits);
+        words.putAll(RetryOptions.describe(settings.retry()));
         return words;
     }
 
@@ -176,6 +178,7 @@ final class GroupOptions {
                         Math.min(values.get(BACKLOG_MAX_LANE_MESSAGES), maximum),
                         Math.min(values.get(BACKLOG_HIGH_WATER), maximum),
                         values.get(BACKLOG_SLOW_LIMIT).toMillis()),
-                values.get(MAX_MEMBERS), RetryOptions.policy(values));
+                values.get(MAX_MEMBERS),
+                RetryOptions.policy(values));
     }
 }

@@ -1,72 +1,99 @@
 package io.rotamq.server.config;
 
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Set;
 import java.util.Objects;
 import java.util.Optional;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.core.port.RetryPolicy;
+import java.util.Set;
 
 /** The options of a share group that make its {@link RetryPolicy}. */
 final class RetryOptions {
- static final Setting<Duration> ACK_TIMEOUT = Setting.of("sharing.ack-timeout", Quantities.span(Duration.ZERO, Duration.ofDays(1)), "0s",
-  "How long a member may take over its oldest unacknowledged delivery. After that"
-  + " it is disconnected (0x97 in MQTT 5), and its messages move as after"
-  + " any lost connection. 0: no limit.");
+    static final Setting<Duration> ACK_TIMEOUT =
+            Setting.of(
+                    "sharing.ack-timeout",
+                    Quantities.span(Duration.ZERO, Duration.ofDays(1)),
+                    "0s",
+                    "How long a member may take over its oldest unacknowledged delivery. After that"
+                            + " it is disconnected (0x97 in MQTT 5), and its messages move as after"
+                            + " any lost connection. 0: no limit.");
 
- static final Setting<Integer> MAX_ATTEMPTS = Setting.of("sharing.max-attempts", Quantities.whole(0, 1_000_000), "0",
-  "Failed attempts after which a QoS 1 delivery is given up and goes to"
-  + " `dead-letter-topic`. 0: no limit.");
+    static final Setting<Integer> MAX_ATTEMPTS =
+            Setting.of(
+                    "sharing.max-attempts",
+                    Quantities.whole(0, 1_000_000),
+                    "0",
+                    "Failed attempts after which a QoS 1 delivery is given up and goes to"
+                            + " `dead-letter-topic`. 0: no limit.");
 
- static final Setting<Duration> MAX_RETRY_DELAY = Setting.of("sharing.max-retry-delay", Quantities.span(Duration.ZERO, Duration.ofHours(1)), "1m",
-  "The longest delay before a message that keeps failing is tried again. The delay"
-  + " starts at a second and doubles. 0: always retry at once.");
+    static final Setting<Duration> MAX_RETRY_DELAY =
+            Setting.of(
+                    "sharing.max-retry-delay",
+                    Quantities.span(Duration.ZERO, Duration.ofHours(1)),
+                    "1m",
+                    "The longest delay before a message that keeps failing is tried again. The"
+                            + " delay starts at a second and doubles. 0: always retry at once.");
 
- static final Setting<Optional<TopicName>> DEAD_LETTER_TOPIC = Setting.of("sharing.dead-letter-topic", new DeadLetterTopic(), "",
-  "Where a message is published after `max-attempts`. Without a topic, or without"
-  + " a subscription to it, the message is dropped, counted and logged.");
+    static final Setting<Optional<TopicName>> DEAD_LETTER_TOPIC =
+            Setting.of(
+                    "sharing.dead-letter-topic",
+                    new DeadLetterTopic(),
+                    "",
+                    "Where a message is published after `max-attempts`. Without a topic, or without"
+                            + " a subscription to it, the message is dropped, counted and logged.");
 
- static final List<Setting<?>> ALL = List.of(ACK_TIMEOUT, MAX_ATTEMPTS, MAX_RETRY_DELAY, DEAD_LETTER_TOPIC);
+    static final List<Setting<?>> ALL =
+            List.of(ACK_TIMEOUT, MAX_ATTEMPTS, MAX_RETRY_DELAY, DEAD_LETTER_TOPIC);
 
- private RetryOptions() {}
+    private RetryOptions() {}
 
- static RetryPolicy policy(Values values) {
-  return new RetryPolicy(values.get(ACK_TIMEOUT).toMillis(), values.get(MAX_ATTEMPTS), values.get(MAX_RETRY_DELAY).toMillis(), values.get(DEAD_LETTER_TOPIC).orElse(null));
- }
+    static RetryPolicy policy(Values values) {
+        return new RetryPolicy(
+                values.get(ACK_TIMEOUT).toMillis(),
+                values.get(MAX_ATTEMPTS),
+                values.get(MAX_RETRY_DELAY).toMillis(),
+                values.get(DEAD_LETTER_TOPIC).orElse(null));
+    }
 
- /** By the keys of a rule and in the words of the file. */
- static Map<String, Object> describe(RetryPolicy policy) {
-  Map<String, Object> words = new LinkedHashMap<>();
-  words.put("ack-timeout", ACK_TIMEOUT.kind().show(Duration.ofMillis(policy.ackTimeout())));
-  words.put("max-attempts", policy.maximumAttempts());
-  words.put("max-retry-delay", MAX_RETRY_DELAY.kind().show(Duration.ofMillis(policy.maximumDelay())));
-  words.put("dead-letter-topic", Objects.toString(policy.deadLetterTopic(), ""));
-  return words;
- }
+    /** By the keys of a rule and in the words of the file. */
+    static Map<String, Object> describe(RetryPolicy policy) {
+        Map<String, Object> words = new LinkedHashMap<>();
+        words.put("ack-timeout", ACK_TIMEOUT.kind().show(Duration.ofMillis(policy.ackTimeout())));
+        words.put("max-attempts", policy.maximumAttempts());
+        words.put(
+                "max-retry-delay",
+                MAX_RETRY_DELAY.kind().show(Duration.ofMillis(policy.maximumDelay())));
+        words.put("dead-letter-topic", Objects.toString(policy.deadLetterTopic(), ""));
+        return words;
+    }
 
- private record DeadLetterTopic() implements Kind<Optional<TopicName>> {
-  private static final Set<String> RESERVED = Set.of("$SYS", "$share", "$queue");
+    private record DeadLetterTopic() implements Kind<Optional<TopicName>> {
+        private static final Set<String> RESERVED = Set.of("$SYS", "$share", "$queue");
 
-  @Override
-  public Optional<TopicName> parse(String text, Path base) throws BadValue {
-   if (RESERVED.contains(text.split("/", 2)[0])) {
-    throw new BadValue(Kinds.quoted(text) + " is reserved for the broker");
-   }
-   try {
-    return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
-   } catch (IllegalArgumentException e) {
-    throw new BadValue(Kinds.quoted(text) + " is not a topic name");
-   }
-  }
+        @Override
+        public Optional<TopicName> parse(String text, Path base) throws BadValue {
+            if (RESERVED.contains(text.split("/", 2)[0])) {
+                throw new BadValue(Kinds.quoted(text) + " is reserved for the broker");
+            }
+            try {
+                return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
+            } catch (IllegalArgumentException e) {
+                throw new BadValue(Kinds.quoted(text) + " is not a topic name");
+            }
+        }
 
-  @Override
-  public String allowed() { return "a topic name without wildcards"; }
+        @Override
+        public String allowed() {
+            return "a topic name without wildcards";
+        }
 
-  @Override
-  public String show(Optional<TopicName> value) { return value.map(TopicName::toString).orElse(""); }
- }
+        @Override
+        public String show(Optional<TopicName> value) {
+            return value.map(TopicName::toString).orElse("");
+        }
+    }
 }

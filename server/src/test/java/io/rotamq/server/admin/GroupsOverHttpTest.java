@@ -326,7 +326,8 @@ class GroupsOverHttpTest {
                 "{\"strategi\":\"sticky\"}|strategi: unknown setting; did you mean strategy?",
                 "{\"backlog\":5}|backlog: holds settings and is none itself; allowed:"
                         + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
-                        + " backlog.overflow, backlog.high-water, backlog.slow-limit",
+                        + " backlog.overflow, backlog.high-water, backlog.slow-limit,"
+                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",
                 "{\"strategy\":null}|strategy: is neither text nor a number",
                 "{\"backlog.overflow\":\"slow\",\"backlog\":{\"overflow\":\"slow\"}}|"
@@ -336,7 +337,8 @@ class GroupsOverHttpTest {
                 "{\"share\":\"a\"}|the rule says nothing but share and filter; allowed: strategy,"
                         + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
                         + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
-                        + " backlog.high-water, backlog.slow-limit",
+                        + " backlog.high-water, backlog.slow-limit,"
+                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic",
                 "[]|the body is not a JSON object"
             })
     void refusesWhatIsNotAllowedAndSaysWhatIs(String body, String problem) throws Exception {

@@ -190,7 +190,8 @@ class SharingRulesTest {
                 "; allowed: a list of entries with share, filter, strategy, initial-pick, key,"
                         + " offline-members, max-members, backlog.max-messages,"
                         + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
-                        + " backlog.high-water, backlog.slow-limit";
+                        + " backlog.high-water, backlog.slow-limit,"
+                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic";
 
         assertThat(error("sharing.rules: a\n"))
                 .isEqualTo(file() + ":1: sharing.rules: is not a list" + allowed);
