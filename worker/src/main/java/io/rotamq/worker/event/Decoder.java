@@ -1,0 +1,54 @@
+package io.rotamq.worker.event;
+
+/** Reads a record's identity. Runs on the MQTT client's callback thread, so it should be quick. */
+@FunctionalInterface
+public interface Decoder {
+    /** Returns the record; any exception marks the message as undecodable. */
+    Event decode(Message message) throws Exception;
+
+    /**
+     * Reads the user properties {@code device}, {@code sequence} and, optionally, {@code
+     * generation}.
+     */
+    static Decoder userProperties() {
+        return message -> numbered(required(message, "device"), message);
+    }
+
+    /** Like {@link #userProperties}, but the device is a topic level, counted from 1. */
+    static Decoder topicLevel(int level) {
+        if (level < 1) {
+            throw new IllegalArgumentException("topic levels are counted from 1, not " + level);
+        }
+        return message -> {
+            String[] levels = message.topic().split("/", -1);
+            if (levels.length < level) {
+                throw new IllegalArgumentException("the topic has no level " + level);
+            }
+            return numbered(levels[level - 1], message);
+        };
+    }
+
+    private static Event numbered(String device, Message message) {
+        long generation = number("generation", message.userProperty("generation").orElse("0"));
+        return Event.of(
+                device, generation, number("sequence", required(message, "sequence")), message);
+    }
+
+    private static String required(Message message, String name) {
+        return message.userProperty(name)
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "the user property '" + name + "' is missing"));
+    }
+
+    private static long number(String name, String value) {
+        try {
+            return Long.parseLong(value.strip());
+        } catch (NumberFormatException e) {
+            // Without the cause: its message repeats the value unescaped.
+            throw new IllegalArgumentException(
+                    "the user property '" + name + "' is not an integer: " + Printable.of(value));
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package io.rotamq.worker.gate;
+
+import java.time.Duration;
+import java.time.InstantSource;
+
+/** A gate's policies, as {@link GateBuilder} describes them. */
+record GateSettings(
+        boolean latestState,
+        Bootstrap bootstrap,
+        int gapCapacity,
+        Duration gapTimeout,
+        GapProcedure onGap,
+        CopyPolicy onDuplicate,
+        CopyPolicy onConflict,
+        InstantSource clock) {}

@@ -1,0 +1,45 @@
+package io.rotamq.worker.store;
+
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.event.Event;
+import io.rotamq.worker.event.Message;
+import java.util.List;
+
+/**
+ * Exclusive ownership of some devices for one transaction, used by one thread. Closing it without a
+ * commit rolls back.
+ *
+ * @param <T> what effects write through
+ */
+public interface Lease<T extends Transaction> extends AutoCloseable {
+    T transaction();
+
+    /** The checkpoint of an owned device, as of the start of the lease. */
+    Checkpoint checkpoint(DeviceKey key);
+
+    /** Parked records with {@code from <= sequence < to}, in ascending order. */
+    List<Event> parked(DeviceKey key, long from, long to);
+
+    /** The lowest parked sequence number of a device that has parked records. */
+    long firstParked(DeviceKey key);
+
+    /** Adds a record that is not parked yet. */
+    void park(Event event);
+
+    /** Deletes the parked records below {@code sequence} and returns their number. */
+    int unparkBelow(DeviceKey key, long sequence);
+
+    void deadLetter(Message message, String reason);
+
+    /** Commits the checkpoints together with all other writes, unless the lease has been lost. */
+    void commit(List<Checkpoint> checkpoints);
+
+    /**
+     * Whether a failure during this lease is an outage or contention rather than the record's
+     * fault.
+     */
+    boolean isTransient(Exception failure);
+
+    @Override
+    void close();
+}
