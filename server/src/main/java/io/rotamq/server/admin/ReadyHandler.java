@@ -4,6 +4,7 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -15,8 +16,17 @@ import java.util.stream.Stream;
  * ready; one whose store has failed has to be started anew.
  */
 record ReadyHandler(
-        Supplier<Phase> phase, Durability durability, Membership membership, Sharing sharing)
+        Supplier<Phase> phase,
+        Durability durability,
+        Membership membership,
+        Sharing sharing,
+        List<HealthCheck> checks)
         implements Handler {
+    ReadyHandler(
+            Supplier<Phase> phase, Durability durability, Membership membership, Sharing sharing) {
+        this(phase, durability, membership, sharing, List.of());
+    }
+
     @Override
     public void handle(ServerRequest request, ServerResponse response) {
         Phase now = phase.get();
@@ -30,11 +40,13 @@ record ReadyHandler(
         if (now == Phase.READY && !health.serves()) {
             return "failed: " + health.problem();
         }
-        String problems =
+        Stream<String> builtIn =
                 Stream.of(
-                                health.problem(),
-                                membership.status().map(Membership.Status::problem).orElse(""),
-                                sharing.problem())
+                        health.problem(),
+                        membership.status().map(Membership.Status::problem).orElse(""),
+                        sharing.problem());
+        String problems =
+                Stream.concat(builtIn, checks.stream().map(HealthCheck::problem))
                         .filter(problem -> !problem.isEmpty())
                         .collect(Collectors.joining("; "));
         return now != Phase.READY || problems.isEmpty()
