@@ -8,20 +8,16 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.rotamq.cluster.EtcdSettings.Endpoint;
-import io.rotamq.cluster.EtcdSettings.Tls;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +39,12 @@ final class EtcdChannel {
     private final Duration timeout;
     private Channel calls;
 
-    EtcdChannel(Endpoint endpoint, EtcdSettings settings, EventLoopGroup network, Executor loop) {
+    EtcdChannel(
+            Endpoint endpoint,
+            EtcdSettings settings,
+            @Nullable SslContext tls,
+            EventLoopGroup network,
+            Executor loop) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                         .eventLoopGroup(network)
@@ -52,28 +53,13 @@ final class EtcdChannel {
                         .disableRetry()
                         .maxInboundMessageSize(LARGEST_MESSAGE);
         if (endpoint.encrypted()) {
-            builder.sslContext(encryption(settings.tls()));
+            builder.sslContext(Objects.requireNonNull(tls));
         } else {
             builder.usePlaintext();
         }
         channel = builder.build();
         timeout = settings.callTimeout();
         calls = with(null);
-    }
-
-    private static SslContext encryption(@Nullable Tls tls) {
-        SslContextBuilder builder = SslContextBuilder.forClient();
-        if (tls != null && tls.ca() != null) {
-            builder.trustManager(tls.ca().toFile());
-        }
-        if (tls != null && tls.certificate() != null && tls.key() != null) {
-            builder.keyManager(tls.certificate().toFile(), tls.key().toFile());
-        }
-        try {
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
-        } catch (SSLException e) {
-            throw new IllegalArgumentException("encryption of etcd: " + e.getMessage(), e);
-        }
     }
 
     private Channel with(@Nullable String token) {
@@ -86,13 +72,15 @@ final class EtcdChannel {
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /** Calls from now on are those of a user. */
-    void use(String token) {
+    /** Calls from now on are those of a user; null for none. */
+    void use(@Nullable String token) {
         calls = with(token);
     }
 
-    AuthGrpc.AuthStub auth() {
-        return AuthGrpc.newStub(calls).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    /** Without the token: etcd rejects even a login that carries an expired one. */
+    AuthGrpc.AuthStub auth(Duration deadline) {
+        return AuthGrpc.newStub(with(null))
+                .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     KVGrpc.KVStub kv() {

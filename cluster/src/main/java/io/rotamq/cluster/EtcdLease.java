@@ -6,26 +6,30 @@ import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the node's lease alive over one connection, or has a new one granted. That the stream ends,
- * with an error or without, and that it says nothing for long, ends the connection: a lease that is
- * not known to be kept is not trusted. Lives on the registry's thread.
+ * with an error or without, and that a keep-alive goes unanswered, ends the connection: a lease
+ * that is not known to be kept is not trusted. Lives on the registry's thread.
  */
 final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
     private final EtcdChannel channel;
     private final EtcdSession session;
     private final int seconds;
     private final long interval;
+    private final long timeout;
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
     private long id;
     private boolean confirmed;
     private long sent;
-    private long heard;
+    private boolean unanswered;
+    private boolean answeredOnStream;
 
-    EtcdLease(EtcdChannel channel, EtcdSession session, int seconds, long id) {
+    EtcdLease(EtcdChannel channel, EtcdSession session, int seconds, Duration timeout, long id) {
+        this.timeout = timeout.toNanos();
         this.channel = channel;
         this.session = session;
         this.seconds = seconds;
@@ -47,10 +51,9 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
 
     private void grant() {
         confirmed = false;
-        channel.lease()
-                .leaseGrant(
-                        LeaseGrantRequest.newBuilder().setTTL(seconds).build(),
-                        session.reply(this::granted));
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+        session.<LeaseGrantResponse>call(
+                reply -> channel.lease().leaseGrant(request, reply), this::granted);
     }
 
     private void granted(LeaseGrantResponse response) {
@@ -61,14 +64,15 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     private void open() {
-        heard = System.nanoTime();
+        answeredOnStream = false;
         stream = channel.leaseStream().leaseKeepAlive(this);
-        send(heard);
+        send(System.nanoTime());
     }
 
     private void send(long now) {
         if (stream != null) {
             sent = now;
+            unanswered = true;
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         }
     }
@@ -77,9 +81,9 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
         if (stream == null || session.isOver()) {
             return;
         }
-        if (now - heard > TimeUnit.SECONDS.toNanos(seconds) + interval) {
+        if (unanswered && now - sent > timeout) {
             session.end("the lease is not kept alive");
-        } else if (now - sent >= interval) {
+        } else if (!unanswered && now - sent >= interval) {
             send(now);
         }
     }
@@ -89,7 +93,8 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
         if (session.isOver()) {
             return;
         }
-        heard = System.nanoTime();
+        unanswered = false;
+        answeredOnStream = true;
         if (response.getTTL() <= 0) {
             id = 0;
             session.leaseLost();
@@ -101,7 +106,12 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
 
     @Override
     public void onError(Throwable error) {
-        session.end("lease: " + EtcdReply.text(Status.fromThrowable(error)));
+        Status status = Status.fromThrowable(error);
+        stream = null;
+        // A stream keeps the token that it was opened with.
+        if (!answeredOnStream || !session.renewToken(status, this::open)) {
+            session.end("lease: " + EtcdReply.text(status));
+        }
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.rotamq.cluster;
 
+import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.EtcdSettings.Endpoint;
+import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.core.registry.Registry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,6 +40,10 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
 
     private static final long TICK = 50;
     private static final long LONGEST_PAUSE = 1000;
+    private static final long WARNING_INTERVAL = TimeUnit.SECONDS.toNanos(30);
+    private static final String SPACE_REMEDY =
+            "; compact and defragment etcd, disarm its alarm, and run it with"
+                    + " --auto-compaction-retention";
 
     /** What other threads want done. */
     private sealed interface Asked {
@@ -49,11 +56,8 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     private final List<Endpoint> endpoints;
     private final EtcdKeys keys;
     private final EtcdCounters counters = new EtcdCounters();
-    private final EventLoopGroup network =
-            new MultiThreadIoEventLoopGroup(
-                    1,
-                    new DefaultThreadFactory("rotamq-registry-io", true),
-                    NioIoHandler.newFactory());
+    private final @Nullable ReloadingSslContext tls;
+    private final EventLoopGroup network;
     private final ScheduledExecutorService loop =
             Executors.newSingleThreadScheduledExecutor(
                     new DefaultThreadFactory("rotamq-registry", true));
@@ -74,15 +78,28 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     private int next;
     private boolean current;
     private long closeBy;
+    private long warnedAt;
 
     // Written by the loop, read by all.
     private volatile @Nullable EtcdChannel channel;
     private volatile long heardAt;
     private volatile String trouble = "not connected yet";
+    private volatile @Nullable String writeRefusal;
 
+    /**
+     * Connects to nothing before {@link #watch}.
+     *
+     * @throws IllegalArgumentException if the TLS files are unusable
+     */
     public EtcdRegistry(EtcdSettings settings) {
         this.settings = settings;
         endpoints = settings.parsedEndpoints();
+        tls = endpoints.stream().anyMatch(Endpoint::encrypted) ? tls(settings.tls()) : null;
+        network =
+                new MultiThreadIoEventLoopGroup(
+                        1,
+                        new DefaultThreadFactory("rotamq-registry-io", true),
+                        NioIoHandler.newFactory());
         endpoint = endpoints.getFirst();
         keys = new EtcdKeys(settings.prefix());
         writes = new EtcdWrites(keys, counters, EtcdRegistry::tell);
@@ -95,6 +112,31 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
                         counters,
                         new Ears());
         loop.scheduleWithFixedDelay(this::tick, TICK, TICK, TimeUnit.MILLISECONDS);
+    }
+
+    private static ReloadingSslContext tls(EtcdSettings.@Nullable Tls files) {
+        try {
+            return files == null
+                    ? ReloadingSslContext.forClient("etcd", null, null, null)
+                    : ReloadingSslContext.forClient(
+                            "etcd", files.ca(), files.certificate(), files.key());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Validates the certificate files without changing anything; the result puts them in use.
+     *
+     * @throws IOException if they are unusable
+     */
+    public Runnable prepareReload() throws IOException {
+        return tls == null ? () -> {} : tls.prepareReload();
+    }
+
+    @Override
+    public @Nullable String writeRefusal() {
+        return writeRefusal;
     }
 
     @Override
@@ -191,10 +233,29 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
         endpoint = endpoints.get(next);
         next = (next + 1) % endpoints.size();
         counters.endpoint = endpoint.toString();
-        channel = new EtcdChannel(endpoint, settings, network, loop);
+        try {
+            channel = new EtcdChannel(endpoint, settings, tls, network, loop);
+        } catch (RuntimeException e) { // the executor would swallow it and never connect again
+            retry(e.toString());
+            return;
+        }
         EtcdSession begun = new EtcdSession(common, channel, lease);
         session = begun;
         begun.begin();
+    }
+
+    private void retry(String reason) {
+        trouble = reason;
+        if (closing.get()) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (attempts <= endpoints.size() || now - warnedAt >= WARNING_INTERVAL) {
+            warnedAt = now;
+            LOG.warn("No connection with etcd at {}, trying again: {}", endpoint, reason);
+        }
+        loop.schedule(this::connect, pause(), TimeUnit.MILLISECONDS);
+        attempts++;
     }
 
     /** Each endpoint is tried at once; when all have failed, pauses grow. */
@@ -259,7 +320,19 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
         }
 
         @Override
+        public void writeRefusal(@Nullable Status reason) {
+            String before = writeRefusal;
+            writeRefusal = reason == null ? null : "etcd refuses writes: " + EtcdReply.text(reason);
+            if (reason != null && before == null) {
+                LOG.error("{}{}", writeRefusal, EtcdReply.isOutOfSpace(reason) ? SPACE_REMEDY : "");
+            } else if (reason == null && before != null) {
+                LOG.info("etcd accepts writes again");
+            }
+        }
+
+        @Override
         public void leaseLost() {
+            LOG.warn("The etcd lease has expired: other nodes took this one for lost");
             lease = 0;
             counters.leasesLost.incrementAndGet();
             tell(watcher()::leaseLost);
@@ -270,7 +343,13 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
             current = true;
             attempts = 0;
             counters.snapshots.incrementAndGet();
-            counters.revision.set(revision);
+            long before = counters.revision.getAndSet(revision);
+            if (revision < before) {
+                LOG.warn(
+                        "etcd went back from revision {} to {}: rewriting this node's records",
+                        before,
+                        revision);
+            }
             tell(() -> watcher().snapshot(entries, revision));
         }
 
@@ -282,20 +361,13 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
 
         @Override
         public void over(EtcdSession by, String reason) {
-            trouble = reason;
+            retry(reason);
             lease = by.lease();
-            if (attempts == 0 && !closing.get()) {
-                LOG.warn("Connection with etcd lost: {}", reason);
-            }
             writes.use(null);
             session = null;
             if (current) {
                 current = false;
                 tell(() -> watcher().outdated(reason));
-            }
-            if (!closing.get()) {
-                loop.schedule(EtcdRegistry.this::connect, pause(), TimeUnit.MILLISECONDS);
-                attempts++;
             }
         }
 

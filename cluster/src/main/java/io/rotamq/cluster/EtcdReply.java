@@ -39,6 +39,19 @@ final class EtcdReply<T> implements StreamObserver<T> {
     /** For an operator. */
     static String text(Status status) {
         String description = status.getDescription();
-        return status.getCode() + (description == null ? "" : ": " + description);
+        Throwable cause = status.getCause();
+        return status.getCode()
+                + (description == null ? "" : ": " + description.lines().findFirst().orElse(""))
+                + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage());
+    }
+
+    static boolean isOutOfSpace(Status status) {
+        return says(status, "database space exceeded");
+    }
+
+    /** Several errors of etcd share a status code and differ only in their text. */
+    static boolean says(Status status, String text) {
+        String description = status.getDescription();
+        return description != null && description.contains(text);
     }
 }

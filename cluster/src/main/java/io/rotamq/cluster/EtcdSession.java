@@ -1,9 +1,9 @@
 package io.rotamq.cluster;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseRevokeResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
@@ -11,12 +11,14 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is done over one connection to one member of etcd: log in, keep the lease, set the fence,
@@ -25,6 +27,8 @@ import java.util.function.Consumer;
  */
 final class EtcdSession implements EtcdWrites.Sender {
     private static final long HEARTBEAT = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+    private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
 
     /** Hears how it goes. */
     interface Host {
@@ -33,6 +37,9 @@ final class EtcdSession implements EtcdWrites.Sender {
 
         /** etcd agreed on something. */
         void heard();
+
+        /** etcd rejects all new values for this reason; null: it accepts them. */
+        void writeRefusal(@Nullable Status reason);
 
         /** The lease that the session was begun with, or got, is over. */
         void leaseLost();
@@ -51,6 +58,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private final Duration patience;
     private final EtcdCounters counters;
     private final Host host;
+    private final EtcdAuth auth;
     private final EtcdLease lease;
     private final EtcdWatch watch;
     private final long begun = System.nanoTime();
@@ -58,6 +66,11 @@ final class EtcdSession implements EtcdWrites.Sender {
     private boolean beating;
     private long beaten;
     private boolean over;
+
+    /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
+    private boolean probeWanted;
+
+    private long nextProbe;
 
     /** What the sessions of one process have in common. */
     record Common(
@@ -74,7 +87,13 @@ final class EtcdSession implements EtcdWrites.Sender {
         this.counters = common.counters;
         this.host = common.host;
         patience = patience(settings);
-        lease = new EtcdLease(channel, this, settings.leaseSeconds(), leaseId);
+        // Only a lease that is running out makes the login urgent.
+        auth =
+                new EtcdAuth(
+                        channel,
+                        settings.login(),
+                        leaseId == 0 ? settings.callTimeout() : patience);
+        lease = new EtcdLease(channel, this, settings.leaseSeconds(), patience, leaseId);
         watch = new EtcdWatch(channel, this, common.keys, counters);
     }
 
@@ -85,47 +104,54 @@ final class EtcdSession implements EtcdWrites.Sender {
         return settings.endpoints().size() > 1 && most.compareTo(second) > 0 ? second : most;
     }
 
-    /** Continues with an answer unless the session is over; a failure ends it. */
-    <T> EtcdReply<T> reply(Consumer<T> then) {
-        return new EtcdReply<>(
-                answer -> {
-                    if (!over) {
-                        then.accept(answer);
-                    }
-                },
-                status -> end(EtcdReply.text(status)));
+    /** Makes a call and continues with its answer unless the session is over; a failure ends it. */
+    <T> void call(Consumer<StreamObserver<T>> request, Consumer<T> then) {
+        auth.call(request, answer -> unlessOver(() -> then.accept(answer)), this::fail);
+    }
+
+    private void unlessOver(Runnable action) {
+        if (!over) {
+            action.run();
+        }
+    }
+
+    private void fail(Status status) {
+        noteRefusal(status);
+        end(EtcdReply.text(status));
     }
 
     void begin() {
-        EtcdSettings.Login login = settings.login();
-        if (login == null) {
-            lease.begin();
-            return;
+        auth.logIn(() -> unlessOver(lease::begin), this::fail);
+    }
+
+    /** Logs in again and continues, if that is the cure for the status; false if it is not. */
+    boolean renewToken(Status status, Runnable then) {
+        if (!auth.needsNewToken(status)) {
+            return false;
         }
-        channel.auth()
-                .authenticate(
-                        AuthenticateRequest.newBuilder()
-                                .setName(login.user())
-                                .setPassword(login.password())
-                                .build(),
-                        reply(
-                                response -> {
-                                    channel.use(response.getToken());
-                                    lease.begin();
-                                }));
+        auth.logIn(() -> unlessOver(then), this::fail);
+        return true;
     }
 
     void leased(long id) {
         counters.lease.set(id);
-        channel.kv()
-                .put(
-                        PutRequest.newBuilder().setKey(fence).setLease(id).build(),
-                        reply(this::fenceSet));
+        call(put(fence), this::fenceSet);
+    }
+
+    private Consumer<StreamObserver<PutResponse>> put(ByteString key) {
+        PutRequest request = PutRequest.newBuilder().setKey(key).setLease(lease.id()).build();
+        return reply -> channel.kv().put(request, reply);
+    }
+
+    private Consumer<StreamObserver<RangeResponse>> get(ByteString key, Duration timeout) {
+        RangeRequest request = RangeRequest.newBuilder().setKey(key).build();
+        return reply -> channel.kv(timeout).range(request, reply);
     }
 
     private void fenceSet(PutResponse response) {
         fenceRevision = response.getHeader().getRevision();
         host.heard();
+        host.writeRefusal(null);
         host.established(this);
         watch.begin();
     }
@@ -148,15 +174,43 @@ final class EtcdSession implements EtcdWrites.Sender {
             }
         } else if (!beating && now - beaten >= HEARTBEAT) {
             beat(now);
+        } else if (probeWanted && now - nextProbe >= 0) {
+            probe();
         }
+    }
+
+    /** Whether the status means that etcd takes no new value, whatever the request. */
+    private boolean noteRefusal(Status status) {
+        boolean refusal =
+                status.getCode() == Status.Code.PERMISSION_DENIED || EtcdReply.isOutOfSpace(status);
+        if (refusal && !over) {
+            host.writeRefusal(status);
+            if (!probeWanted) {
+                probeWanted = true;
+                nextProbe = System.nanoTime() + PROBE_INTERVAL;
+            }
+        }
+        return refusal;
+    }
+
+    /** A plain put, because deletes and nested transactions succeed on a full etcd too. */
+    private void probe() {
+        probeWanted = false;
+        auth.call(
+                put(fence.concat(PROBE_SUFFIX)),
+                _ -> host.writeRefusal(null),
+                status -> {
+                    if (!noteRefusal(status)) {
+                        end(EtcdReply.text(status));
+                    }
+                });
     }
 
     /** Asks for the fence: needs the agreement of etcd, and shows that the lease is not over. */
     private void beat(long now) {
         beating = true;
         beaten = now;
-        channel.kv(patience)
-                .range(RangeRequest.newBuilder().setKey(fence).build(), reply(this::beaten));
+        call(get(fence, patience), this::beaten);
     }
 
     private void beaten(RangeResponse response) {
@@ -185,20 +239,17 @@ final class EtcdSession implements EtcdWrites.Sender {
     @Override
     public void send(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
-        channel.kv()
-                .txn(
-                        batch,
-                        new EtcdReply<>(
-                                response -> {
-                                    if (!over) {
-                                        host.heard();
-                                    }
-                                    success.accept(response);
-                                },
-                                status -> {
-                                    endIfBroken(status);
-                                    failure.accept(status);
-                                }));
+        auth.<TxnResponse>call(
+                reply -> channel.kv().txn(batch, reply),
+                response -> {
+                    unlessOver(host::heard);
+                    success.accept(response);
+                },
+                status -> {
+                    noteRefusal(status);
+                    endIfBroken(status);
+                    failure.accept(status);
+                });
     }
 
     /** A request that is wrong says nothing about the connection. */
@@ -217,10 +268,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     /** Reads one key; one of both is told, once. */
     void read(ByteString key, Consumer<RangeResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
-        channel.kv()
-                .range(
-                        RangeRequest.newBuilder().setKey(key).build(),
-                        new EtcdReply<>(success, failure));
+        auth.call(get(key, settings.callTimeout()), success, failure);
     }
 
     void snapshot(List<Entry> entries, long revision) {
@@ -261,9 +309,10 @@ final class EtcdSession implements EtcdWrites.Sender {
             then.run();
             return;
         }
-        channel.lease()
-                .leaseRevoke(
-                        LeaseRevokeRequest.newBuilder().setID(id).build(),
-                        new EtcdReply<>(_ -> then.run(), _ -> then.run()));
+        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
+        auth.<LeaseRevokeResponse>call(
+                reply -> channel.lease().leaseRevoke(request, reply),
+                _ -> then.run(),
+                _ -> then.run());
     }
 }

@@ -41,6 +41,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     private final List<Entry> entries = new ArrayList<>();
     private @Nullable StreamObserver<WatchRequest> stream;
     private long revision;
+    private long snapshotRevision;
     private boolean created;
     private long heard;
     private long asked;
@@ -64,15 +65,15 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
 
     private void page(ByteString from, int limit) {
         counters.requests.incrementAndGet();
-        channel.kv()
-                .range(
-                        RangeRequest.newBuilder()
-                                .setKey(from)
-                                .setRangeEnd(keys.end())
-                                .setRevision(revision)
-                                .setLimit(limit)
-                                .build(),
-                        session.reply(response -> paged(response, limit)));
+        RangeRequest request =
+                RangeRequest.newBuilder()
+                        .setKey(from)
+                        .setRangeEnd(keys.end())
+                        .setRevision(revision)
+                        .setLimit(limit)
+                        .build();
+        session.<RangeResponse>call(
+                reply -> channel.kv().range(request, reply), response -> paged(response, limit));
     }
 
     private void paged(RangeResponse response, int limit) {
@@ -100,7 +101,12 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         return Math.clamp(PAGE_BYTES / each, 1, Math.min(LARGEST_PAGE, limit * 4));
     }
 
+    /**
+     * Starts at the snapshot's revision, not the next: etcd ignores progress requests while a
+     * watch's start revision is in the future, so an idle watch would look dead.
+     */
     private void open() {
+        snapshotRevision = revision;
         heard = System.nanoTime();
         counters.watchHeard(heard);
         stream = channel.watchStream().watch(this);
@@ -110,7 +116,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
                                 WatchCreateRequest.newBuilder()
                                         .setKey(keys.first())
                                         .setRangeEnd(keys.end())
-                                        .setStartRevision(revision + 1)
+                                        .setStartRevision(revision)
                                         .setProgressNotify(true))
                         .build());
     }
@@ -157,17 +163,18 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         }
         heard = System.nanoTime();
         counters.watchHeard(heard);
+        List<Event> events =
+                response.getEventsList().stream().dropWhile(this::isInSnapshot).toList();
         if (response.getCanceled() || response.getCompactRevision() != 0) {
             session.end(
                     response.getCompactRevision() == 0
                             ? "watch: cancelled: " + response.getCancelReason()
                             : "watch: compacted up to " + response.getCompactRevision());
-        } else if (wentBack(response)) {
-            session.end(
-                    "etcd went back to revision " + response.getEvents(0).getKv().getModRevision());
+        } else if (wentBack(events)) {
+            session.end("etcd went back to revision " + events.getFirst().getKv().getModRevision());
         } else {
             created |= response.getCreated();
-            tell(response.getEventsList());
+            tell(events);
         }
     }
 
@@ -175,9 +182,12 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
      * Only events are looked at: an answer about progress has its revision from when it was asked
      * for, and etcd may send events of later ones before it.
      */
-    private boolean wentBack(WatchResponse response) {
-        return response.getEventsCount() > 0
-                && response.getEvents(0).getKv().getModRevision() <= revision;
+    private boolean wentBack(List<Event> events) {
+        return !events.isEmpty() && events.getFirst().getKv().getModRevision() <= revision;
+    }
+
+    private boolean isInSnapshot(Event event) {
+        return revision == snapshotRevision && event.getKv().getModRevision() == snapshotRevision;
     }
 
     /** Events come in the order of their revisions, all of one revision together. */

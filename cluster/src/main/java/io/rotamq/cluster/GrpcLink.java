@@ -142,6 +142,21 @@ public final class GrpcLink implements Link, AutoCloseable {
         return peer == null ? Long.MAX_VALUE : peer.silence();
     }
 
+    @Override
+    public long sinceCongested(String node) {
+        Peer peer = peers.get(node);
+        return peer == null ? Long.MAX_VALUE : peer.sinceCongested();
+    }
+
+    /**
+     * Validates the certificate files without changing anything; the result puts them in use.
+     *
+     * @throws IOException if they are unusable
+     */
+    public Runnable prepareReload() throws IOException {
+        return transport.prepareReload();
+    }
+
     /** All peers as they are now, by name. */
     public List<PeerStatus> peers() {
         return peers.values().stream()
@@ -179,7 +194,9 @@ public final class GrpcLink implements Link, AutoCloseable {
     /** Receives streams: what gRPC calls. */
     private final class Front implements IncomingStream.Reception {
         ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
-            return new IncomingStream(call, this, settings.timing());
+            IncomingStream stream = new IncomingStream(call, this, settings.timing());
+            InboundActivity.onBytes(stream::bytesArrived);
+            return stream;
         }
 
         @Override

@@ -36,6 +36,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     private boolean ended;
 
     private long beaten;
+    private long lastPeerBeat;
 
     /** Where streams that have greeted go. */
     interface Reception {
@@ -73,6 +74,19 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             heard = now;
             take(owner, message);
         }
+    }
+
+    /** Part of a batch is a sign of life too, but does not revive a stream that has timed out. */
+    void bytesArrived() {
+        long now = System.nanoTime();
+        if (now - heard <= silenceNanos) {
+            heard = now;
+        }
+    }
+
+    /** Whether the peer's heartbeats are held up behind its data. */
+    boolean isCongested(long now) {
+        return now - lastPeerBeat > silenceNanos;
     }
 
     private void greet(byte[] message) {
@@ -132,6 +146,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
         heard = System.nanoTime();
         if (echo != 0) {
+            lastPeerBeat = heard;
             beat(heard, echo);
         }
         call.request(1);
@@ -150,6 +165,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     void accept(Peer owner, Hello answer) {
         heard = System.nanoTime();
         beaten = heard;
+        lastPeerBeat = heard;
         peer = owner;
         call.sendHeaders(new Metadata());
         call.sendMessage(answer.encode());

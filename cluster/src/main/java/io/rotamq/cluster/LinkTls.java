@@ -4,11 +4,11 @@ import java.nio.file.Path;
 
 /**
  * Nodes that prove to each other who they are: both sides of a stream show a certificate. The files
- * are read for each new connection of this node, and once for its listener.
+ * are checked for changes before each handshake.
  *
  * @param authorities PEM file with those who sign the nodes' certificates
  * @param certificate PEM file with this node's certificate and its chain; it names the host that
  *     others connect to
- * @param privateKey PEM file with its PKCS#8 key
+ * @param privateKey PEM file with its key: PKCS#8, PKCS#1 or SEC1
  */
 public record LinkTls(Path authorities, Path certificate, Path privateKey) {}

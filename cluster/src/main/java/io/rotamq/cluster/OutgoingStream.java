@@ -43,6 +43,10 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private final long begun = System.nanoTime();
     private long heard = begun;
     private long beaten = begun;
+
+    /** When the latest heartbeat that the peer has echoed was sent. */
+    private long echoed;
+
     private boolean greeted;
     private boolean finishing;
 
@@ -172,6 +176,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         String objection = peer.objectionTo(hello);
         if (objection == null) {
             greeted = true;
+            echoed = heard;
             peer.established(this);
         } else {
             end(objection);
@@ -183,6 +188,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
             if (in.next() == FrameType.BEAT) {
                 long echo = Beat.read(in).echo();
                 if (echo != 0) {
+                    echoed = echo;
                     peer.counters.roundTripNanos.set(heard - echo);
                 }
             } else {
@@ -204,6 +210,11 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
             beaten = now;
             call.sendMessage(new Beat(now == 0 ? 1 : now, 0).encode());
         }
+    }
+
+    /** Whether this node's heartbeats are held up behind its data. */
+    boolean isCongested(long now, LinkTiming timing) {
+        return now - echoed > timing.silence().toNanos();
     }
 
     /** Sends what waits, then ends. */

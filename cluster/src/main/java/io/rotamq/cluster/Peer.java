@@ -6,7 +6,6 @@ import io.rotamq.cluster.PeerStatus.Breaker;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Link.Sent;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +25,9 @@ final class Peer {
 
     /** Doubling stops here; the longest wait is reached before. */
     private static final int MOST_DOUBLINGS = 16;
+
+    /** Congestion is logged again only after it has been absent for this long. */
+    private static final long CONGESTION_EPISODE_MILLIS = 60_000;
 
     final PeerCounters counters = new PeerCounters();
     private final String node;
@@ -51,6 +53,10 @@ final class Peer {
     private volatile @Nullable IncomingStream latest;
 
     private volatile @Nullable String lastFailure;
+
+    /** In {@link System#nanoTime}; 0 if the link was never congested. */
+    private volatile long congestedAt;
+
     private int failuresInARow;
     private boolean finishing;
     private boolean closed;
@@ -105,6 +111,12 @@ final class Peer {
         return stream == null ? Long.MAX_VALUE : stream.silence();
     }
 
+    /** As {@link Link#sinceCongested}; any thread. */
+    long sinceCongested() {
+        long at = congestedAt;
+        return at == 0 ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - at);
+    }
+
     /** Begins to connect, and to look at the clock. */
     void start() {
         tick();
@@ -128,7 +140,7 @@ final class Peer {
                             this, loop, transport.connect(host, port, loop), settings.queueBytes());
             outgoing = stream;
             stream.start(hello);
-        } catch (IOException | IllegalArgumentException e) { // TLS files, or the address
+        } catch (IllegalArgumentException e) { // the address
             failed(String.valueOf(e.getMessage()));
         }
     }
@@ -168,7 +180,9 @@ final class Peer {
     }
 
     private void failed(String reason) {
-        if (!reason.equals(lastFailure)) {
+        if (failuresInARow == settings.timing().breakerFailures()) {
+            LOG.warn("link to {}: cannot connect to {}, still trying: {}", node, address, reason);
+        } else if (!reason.equals(lastFailure)) {
             LOG.info("link to {}: {}", node, reason);
         }
         lastFailure = reason;
@@ -202,6 +216,21 @@ final class Peer {
         IncomingStream in = incoming;
         if (in != null) {
             in.tick(now, timing);
+        }
+        detectCongestion(now);
+    }
+
+    /** Both streams are alive here: a silent one has just been ended. */
+    private void detectCongestion(long now) {
+        OutgoingStream out = open;
+        IncomingStream in = incoming;
+        if (out != null
+                && in != null
+                && (out.isCongested(now, settings.timing()) || in.isCongested(now))) {
+            if (sinceCongested() > CONGESTION_EPISODE_MILLIS) {
+                LOG.warn("link to {}: congested, {} bytes are queued", node, out.queuedBytes());
+            }
+            congestedAt = now;
         }
     }
 

@@ -3,7 +3,6 @@ package io.rotamq.cluster;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
@@ -13,15 +12,13 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
+import io.rotamq.cluster.tls.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The link's threads, its listening port, and connections to peers. Everything of gRPC runs on
@@ -39,8 +36,28 @@ final class Transport {
     private final EventLoopGroup group;
     private final List<EventLoop> loops = new ArrayList<>();
 
-    Transport(LinkSettings settings) {
+    private final @Nullable ReloadingSslContext serverTls;
+    private final @Nullable ReloadingSslContext clientTls;
+
+    Transport(LinkSettings settings) throws IOException {
         this.settings = settings;
+        LinkTls tls = settings.tls();
+        serverTls =
+                tls == null
+                        ? null
+                        : ReloadingSslContext.forServer(
+                                "link listener",
+                                tls.authorities(),
+                                tls.certificate(),
+                                tls.privateKey());
+        clientTls =
+                tls == null
+                        ? null
+                        : ReloadingSslContext.forClient(
+                                "link client",
+                                tls.authorities(),
+                                tls.certificate(),
+                                tls.privateKey());
         this.group =
                 new MultiThreadIoEventLoopGroup(
                         settings.threads(),
@@ -69,10 +86,10 @@ final class Transport {
                         .permitKeepAliveTime(KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                        .addStreamTracerFactory(InboundActivity.FACTORY)
                         .addService(StreamMethod.service(handler));
-        LinkTls tls = settings.tls();
-        if (tls != null) {
-            builder.sslContext(serverContext(tls));
+        if (serverTls != null) {
+            builder.sslContext(serverTls);
         }
         return builder.build().start();
     }
@@ -81,7 +98,7 @@ final class Transport {
      * A connection of its own for each stream: what is wrong with one that broke cannot hurt the
      * next.
      */
-    ManagedChannel connect(String host, int port, EventLoop loop) throws IOException {
+    ManagedChannel connect(String host, int port, EventLoop loop) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(host, port)
                         .eventLoopGroup(loop)
@@ -95,38 +112,20 @@ final class Transport {
                         .maxInboundMessageSize(Hello.LIMIT)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS);
-        LinkTls tls = settings.tls();
-        if (tls == null) {
+        if (clientTls == null) {
             builder.usePlaintext();
         } else {
-            builder.sslContext(clientContext(tls));
+            builder.sslContext(clientTls);
         }
         return builder.build();
     }
 
-    private static SslContext serverContext(LinkTls tls) throws IOException {
-        try {
-            SslContextBuilder builder =
-                    SslContextBuilder.forServer(
-                                    tls.certificate().toFile(), tls.privateKey().toFile())
-                            .trustManager(tls.authorities().toFile())
-                            .clientAuth(ClientAuth.REQUIRE);
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
-        } catch (IllegalArgumentException e) { // what Netty says of a file that is none
-            throw new IOException(e.getMessage(), e);
+    Runnable prepareReload() throws IOException {
+        if (serverTls == null || clientTls == null) {
+            return () -> {};
         }
-    }
-
-    private static SslContext clientContext(LinkTls tls) throws IOException {
-        try {
-            SslContextBuilder builder =
-                    SslContextBuilder.forClient()
-                            .keyManager(tls.certificate().toFile(), tls.privateKey().toFile())
-                            .trustManager(tls.authorities().toFile());
-            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
-        } catch (IllegalArgumentException e) { // what Netty says of a file that is none
-            throw new IOException(e.getMessage(), e);
-        }
+        List<Runnable> steps = List.of(serverTls.prepareReload(), clientTls.prepareReload());
+        return () -> steps.forEach(Runnable::run);
     }
 
     void stop() {

@@ -136,6 +136,12 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 ETCD_CALL);
     }
 
+    /** Validates the link's and etcd's certificates; the result puts them in use. */
+    Runnable prepareReload() throws IOException {
+        List<Runnable> steps = List.of(link.prepareReload(), registry.prepareReload());
+        return () -> steps.forEach(Runnable::run);
+    }
+
     ClusterPorts ports() {
         return ports;
     }
@@ -189,7 +195,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                         peers(now)));
     }
 
-    private static String problem(ClusterSnapshot now, Registry.State state) {
+    private String problem(ClusterSnapshot now, Registry.State state) {
         String outdated = now.outdated();
         if (state instanceof Registry.State.Unreachable(String reason)) {
             return "etcd cannot be reached: " + reason;
@@ -198,6 +204,10 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
             return "what is known of the other nodes may be old: " + outdated;
         }
         List<String> problems = new ArrayList<>(2);
+        String refusal = registry.writeRefusal();
+        if (refusal != null) {
+            problems.add(refusal);
+        }
         List<String> unreachable = names(now, peer -> !peer.reachable());
         if (!unreachable.isEmpty()) {
             problems.add("no link to " + String.join(", ", unreachable));
@@ -264,6 +274,10 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 "rotamq_cluster_etcd_serving",
                 "1 while etcd answers",
                 registry.state() instanceof Registry.State.Serving ? 1 : 0);
+        sink.gauge(
+                "rotamq_cluster_etcd_refusing_writes",
+                "1 while etcd refuses writes, as when its quota is used up",
+                registry.writeRefusal() == null ? 0 : 1);
         sink.gauge(
                 "rotamq_cluster_watch_lag_seconds",
                 "Time since etcd's watch was heard of",

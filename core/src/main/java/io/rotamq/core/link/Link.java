@@ -61,4 +61,13 @@ public interface Link {
      * gives however busy its shards are; {@link Long#MAX_VALUE} if that is not known. Any thread.
      */
     long silence(String node);
+
+    /**
+     * Milliseconds since frames to or from the peer were last held up by a link that was alive but
+     * slow; {@link Long#MAX_VALUE} if they never were. Such a delay is no reason to resend. Any
+     * thread.
+     */
+    default long sinceCongested(String node) {
+        return Long.MAX_VALUE;
+    }
 }

@@ -115,4 +115,12 @@ public interface Registry {
     void watch(Watcher watcher);
 
     State state();
+
+    /**
+     * Why the registry rejects all new values although it answers, as when its quota is used up;
+     * null if it does not.
+     */
+    default @Nullable String writeRefusal() {
+        return null;
+    }
 }

@@ -118,6 +118,15 @@ public final class Endpoints {
         }
     }
 
+    /**
+     * Validates the certificate files without changing anything; the result puts them in use.
+     *
+     * @throws IOException if they are unusable; the message is for the operator
+     */
+    public Runnable prepareReload() throws IOException {
+        return tls == null ? () -> {} : tls.prepareReload();
+    }
+
     /** No further connection is accepted; the open ones stay. */
     public void stopAccepting() {
         for (Channel channel : listening) {

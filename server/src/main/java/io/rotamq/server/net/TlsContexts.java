@@ -4,18 +4,13 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.rotamq.cluster.tls.PemFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,16 +76,30 @@ final class TlsContexts {
         }
     }
 
+    /** Validates the files without changing anything; the result puts them in use. */
+    Runnable prepareReload() throws IOException {
+        byte[] content = fingerprint(files);
+        SslContext next = build(files);
+        return () -> use(next, content);
+    }
+
+    private synchronized void use(SslContext next, byte[] content) {
+        if (!Arrays.equals(content, tried)) {
+            counters.tlsReloads.increment();
+        }
+        tried = content;
+        current = next;
+    }
+
     void stop() {
         watch.shutdownNow();
     }
 
     private static SslContext build(TlsFiles files) throws IOException {
-        PrivateKey key = PemFiles.privateKey(files.privateKey(), files.password());
-        X509Certificate[] chain = PemFiles.certificates(files.certificate());
-        PemFiles.checkPair(key, chain[0].getPublicKey());
+        PemFiles.Credentials own =
+                PemFiles.credentials(files.certificate(), files.privateKey(), files.password());
         SslContextBuilder builder =
-                SslContextBuilder.forServer(key, chain)
+                SslContextBuilder.forServer(own.key(), own.chain())
                         .sslProvider(SslProvider.JDK)
                         .protocols(files.versions())
                         .clientAuth(clientAuth(files.clients()));
@@ -112,27 +121,7 @@ final class TlsContexts {
         };
     }
 
-    /** Of the files' content: times of change are coarse and survive some ways of copying. */
     private static byte[] fingerprint(TlsFiles files) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            add(digest, files.certificate());
-            add(digest, files.privateKey());
-            add(digest, files.clientCa());
-            return digest.digest();
-        } catch (GeneralSecurityException impossible) { // every Java platform has it
-            throw new IllegalStateException(impossible);
-        }
-    }
-
-    private static void add(MessageDigest digest, @Nullable Path file) {
-        if (file == null) {
-            return;
-        }
-        try {
-            digest.update(Files.readAllBytes(file));
-        } catch (IOException e) {
-            digest.update((byte) 0); // a missing file is a content, too, reported by build
-        }
+        return PemFiles.fingerprint(files.certificate(), files.privateKey(), files.clientCa());
     }
 }

@@ -1,13 +1,16 @@
-package io.rotamq.server.net;
+package io.rotamq.cluster.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -18,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -25,17 +29,58 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** Certificates and keys from PEM files. What is wrong with a file is told to the operator. */
-final class PemFiles {
+public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END ");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
     private PemFiles() {}
 
-    /** The certificates of a file, at least one. */
-    static X509Certificate[] certificates(Path file) throws IOException {
+    /** A private key and its certificate chain. */
+    public record Credentials(PrivateKey key, List<X509Certificate> chain) {}
+
+    /** Reads a certificate chain and its PKCS#8, PKCS#1 or SEC1 key, and checks that they match. */
+    public static Credentials credentials(Path certificate, Path key, @Nullable String password)
+            throws IOException {
+        PrivateKey privateKey = privateKey(key, password);
+        X509Certificate[] chain = certificates(certificate);
+        if (!isPair(privateKey, chain[0].getPublicKey())) {
+            throw new IOException(
+                    "the private key does not belong to the certificate: "
+                            + key
+                            + ", "
+                            + certificate);
+        }
+        return new Credentials(privateKey, List.of(chain));
+    }
+
+    /** A digest of the files' content: modification times are coarse and survive copying. */
+    public static byte[] fingerprint(@Nullable Path... files) {
         try {
-            InputStream in = new ByteArrayInputStream(read(file));
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (Path file : files) {
+                digest.update(contentOrEmpty(file));
+            }
+            return digest.digest();
+        } catch (GeneralSecurityException impossible) { // every Java platform has it
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static byte[] contentOrEmpty(@Nullable Path file) {
+        try {
+            return file == null ? new byte[0] : read(file);
+        } catch (IOException e) {
+            return new byte[0]; // reported when the file is parsed
+        }
+    }
+
+    /** The certificates of a file, at least one. */
+    public static X509Certificate[] certificates(Path file) throws IOException {
+        try {
+            InputStream in = new ByteArrayInputStream(certificateBlocks(read(file)));
             X509Certificate[] found =
                     CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                             .map(X509Certificate.class::cast)
@@ -49,33 +94,55 @@ final class PemFiles {
         }
     }
 
+    /** Skips all else in a PEM file, such as a key, a byte order mark or comments. */
+    private static byte[] certificateBlocks(byte[] content) {
+        String blocks =
+                CERTIFICATE
+                        .matcher(new String(content, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .map(block -> block.group() + "\n")
+                        .collect(Collectors.joining());
+        return blocks.isEmpty() ? content : blocks.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
     private static byte[] read(Path file) throws IOException {
         try {
             return Files.readAllBytes(file);
         } catch (IOException e) {
-            throw new IOException(file + ": cannot be read", e);
+            String cause =
+                    switch (e) {
+                        case NoSuchFileException _ -> "no such file";
+                        case AccessDeniedException _ -> "permission denied";
+                        default -> String.valueOf(e.getMessage());
+                    };
+            throw new IOException(file + ": cannot be read: " + cause);
         }
     }
 
     /** The first private key of a file. */
-    static PrivateKey privateKey(Path file, @Nullable String password) throws IOException {
-        Matcher pem = KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
+    private static PrivateKey privateKey(Path file, @Nullable String password) throws IOException {
+        String text = new String(read(file), StandardCharsets.ISO_8859_1);
+        Matcher pem = KEY.matcher(text);
         if (!pem.find()) {
-            throw new IOException(file + ": no private key in it");
+            throw new IOException(
+                    text.contains("Proc-Type: 4,ENCRYPTED")
+                            ? file
+                                    + ": the key has legacy PEM encryption; convert it with openssl"
+                                    + " pkcs8 -topk8"
+                            : file + ": no private key in it");
         }
         try {
             byte[] der = Base64.getMimeDecoder().decode(pem.group(2));
             return switch (pem.group(1).strip()) {
                 case "" -> key(file, new PKCS8EncodedKeySpec(der));
                 case "ENCRYPTED" -> key(file, decrypt(file, der, password));
-                default ->
-                        throw new IOException(
-                                file
-                                        + ": the key is not PKCS#8; convert it with"
-                                        + " openssl pkcs8 -topk8");
+                case "RSA" -> key(file, Pkcs8.fromPkcs1(der));
+                case "EC" -> key(file, Pkcs8.fromSec1(der));
+                default -> throw new IllegalArgumentException(pem.group(1) + "PRIVATE KEY");
             };
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + ": the key is damaged", e);
+            throw new IOException(
+                    file + ": the key is not PKCS#8, PKCS#1 or SEC1, or is damaged", e);
         }
     }
 
@@ -114,8 +181,8 @@ final class PemFiles {
         throw new IOException(file + ": neither an RSA, an EC nor an EdDSA key, or damaged");
     }
 
-    /** Fails unless the key belongs to the certificate: files can be caught half replaced. */
-    static void checkPair(PrivateKey key, PublicKey certified) throws IOException {
+    /** Files can be caught half replaced. */
+    private static boolean isPair(PrivateKey key, PublicKey certified) {
         String algorithm =
                 switch (key.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
@@ -130,12 +197,9 @@ final class PemFiles {
             byte[] signed = signature.sign();
             signature.initVerify(certified);
             signature.update(text);
-            if (signature.verify(signed)) {
-                return;
-            }
+            return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            throw new IOException("the private key does not belong to the certificate", e);
+            return false; // keys of different algorithms
         }
-        throw new IOException("the private key does not belong to the certificate");
     }
 }
