@@ -341,7 +341,8 @@ public final class Group {
     private int others(String clientId) {
         int others = 0;
         for (int i = 0; i < roster.size(); i++) {
-            others += roster.member(i).recipient().clientId().equals(clientId) ? 0 : 1;
+            Recipient other = roster.member(i).recipient();
+            others += other.isPlaceholder() || other.clientId().equals(clientId) ? 0 : 1;
         }
         return others;
     }

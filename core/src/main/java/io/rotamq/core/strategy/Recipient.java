@@ -19,6 +19,11 @@ public interface Recipient {
         return null;
     }
 
+    /** Whether the session's node has left the cluster: it only keeps its group from ending. */
+    default boolean isPlaceholder() {
+        return false;
+    }
+
     Window window();
 
     boolean isOnline();
