@@ -1,5 +1,7 @@
 package io.rotamq.server;
 
+import io.rotamq.server.config.Configuration;
+import java.io.IOException;
 import java.util.List;
 
 /** A broker that accepts connections. */
@@ -13,6 +15,15 @@ public interface RunningBroker {
      * broker's own.
      */
     void stop();
+
+    /**
+     * Applies the users, ACL, sharing rules and certificates of a configuration, all or none.
+     *
+     * @throws IOException when a file cannot be used; the message is for the operator
+     */
+    default void reload(Configuration configuration) throws IOException {
+        throw new IOException("this broker cannot be reloaded");
+    }
 
     /**
      * A place where the broker listens.

@@ -2,6 +2,7 @@ package io.rotamq.server.admin;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
+import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
@@ -65,11 +66,13 @@ final class Json {
 
     /**
      * The object in a body, flattened: {@code {"backlog": {"high-water": 5}}} is {@code
-     * backlog.high-water} with the text {@code 5}.
+     * backlog.high-water} with the text {@code 5}. A null is left out, except in a PATCH, where it
+     * could mean "keep" or "remove".
      */
     static Map<String, String> object(ServerRequest request) throws BadRequest, IOException {
         Map<String, String> flat = new LinkedHashMap<>();
-        flatten("", tree(request, LARGEST_BODY), flat);
+        boolean patch = request.prologue().method().equals(Method.PATCH);
+        flatten("", tree(request, LARGEST_BODY), patch, flat);
         return flat;
     }
 
@@ -103,14 +106,22 @@ final class Json {
         }
     }
 
-    private static void flatten(String prefix, JsonNode object, Map<String, String> into)
+    private static void flatten(
+            String prefix, JsonNode object, boolean patch, Map<String, String> into)
             throws BadRequest {
         for (Map.Entry<String, JsonNode> each : object.properties()) {
             String key = prefix + each.getKey();
             JsonNode value = each.getValue();
             if (value.isObject()) {
-                flatten(key + ".", value, into);
-            } else if (!value.isValueNode() || value.isNull()) {
+                flatten(key + ".", value, patch, into);
+            } else if (value.isNull()) {
+                if (patch) {
+                    throw new BadRequest(
+                            key
+                                    + ": null is ambiguous; omit it to keep the value, or PUT"
+                                    + " without it to remove it");
+                }
+            } else if (!value.isValueNode()) {
                 throw new BadRequest(key + ": is neither text nor a number");
             } else if (into.put(key, value.asString()) != null) {
                 throw new BadRequest(key + ": is set twice");

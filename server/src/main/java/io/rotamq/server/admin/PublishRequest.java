@@ -1,17 +1,22 @@
 package io.rotamq.server.admin;
 
+import static io.rotamq.server.admin.JsonObject.bad;
+
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.Utf8;
 import io.rotamq.server.admin.Json.BadRequest;
 import io.rotamq.server.admin.Publications.Bounds;
+import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A message as it stands in JSON: each key is checked, and what is wrong with it is said with what
@@ -36,10 +41,13 @@ final class PublishRequest {
     /** Bytes of a PUBLISH that are neither topic nor payload nor properties, at most. */
     private static final int REST = 24;
 
-    private final JsonNode body;
+    /** The base64 command wraps its output. A space inside may be a mangled plus sign. */
+    private static final Pattern LINE_WRAPS = Pattern.compile("[\\r\\n]");
+
+    private final JsonObject body;
     private final Bounds bounds;
 
-    private PublishRequest(JsonNode body, Bounds bounds) {
+    private PublishRequest(JsonObject body, Bounds bounds) {
         this.body = body;
         this.bounds = bounds;
     }
@@ -62,18 +70,16 @@ final class PublishRequest {
     }
 
     static Publish read(JsonNode body, Bounds bounds) throws BadRequest, TooLarge {
-        return new PublishRequest(body, bounds).publish();
+        return new PublishRequest(new JsonObject(body, "", KEYS), bounds).publish();
     }
 
     private Publish publish() throws BadRequest, TooLarge {
-        known(body, "", KEYS);
         TopicName topic = topic();
         byte[] payload = payload();
-        int qos = (int) number(body, "", "qos", 1, bounds.maximumQos());
+        int qos = (int) body.number("qos", Math.min(1, bounds.maximumQos()), bounds.maximumQos());
         boolean retain = retain();
-        JsonNode stated = object(body, "", "properties");
-        known(stated, "properties.", PROPERTIES);
-        long expiry = number(stated, "properties.", "message-expiry", -1, LONGEST_EXPIRY);
+        JsonObject stated = body.object("properties", PROPERTIES);
+        long expiry = stated.number("message-expiry", -1, LONGEST_EXPIRY);
         byte[] properties = properties(stated, payload);
         long size = (long) REST + topic.length() + payload.length + properties.length;
         if (size > bounds.largest()) {
@@ -81,24 +87,6 @@ final class PublishRequest {
         }
         return new Publish(
                 topic, payload, qos, retain, false, qos == 0 ? 0 : 1, expiry, properties);
-    }
-
-    private static void known(JsonNode object, String prefix, List<String> keys) throws BadRequest {
-        for (Map.Entry<String, JsonNode> each : object.properties()) {
-            if (!keys.contains(each.getKey())) {
-                throw new BadRequest(
-                        prefix
-                                + each.getKey()
-                                + ": there is no such key; allowed: "
-                                + String.join(", ", keys));
-            }
-        }
-    }
-
-    private static BadRequest bad(String key, JsonNode value, String allowed) {
-        String shown = value.toString();
-        int most = Math.min(shown.length(), 100);
-        return new BadRequest(key + ": " + shown.substring(0, most) + "; allowed: " + allowed);
     }
 
     private TopicName topic() throws BadRequest {
@@ -134,7 +122,10 @@ final class PublishRequest {
             return new byte[0];
         }
         if (!text.isString() || !isEncodable(text.asString())) {
-            throw bad("payload", text, "text; for other bytes there is payload-base64");
+            throw bad(
+                    "payload",
+                    text,
+                    "text; for other bytes there is payload-base64; JSON goes inside a string");
         }
         return text.asString().getBytes(StandardCharsets.UTF_8);
     }
@@ -147,7 +138,8 @@ final class PublishRequest {
     private static byte[] base64(String key, JsonNode value) throws BadRequest {
         try {
             if (value.isString()) {
-                return Base64.getDecoder().decode(value.asString());
+                return Base64.getDecoder()
+                        .decode(LINE_WRAPS.matcher(Tokens.strip(value.asString())).replaceAll(""));
             }
         } catch (IllegalArgumentException e) {
             throw bad(key, value, "bytes in base64 (RFC 4648, section 4)");
@@ -155,45 +147,15 @@ final class PublishRequest {
         throw bad(key, value, "bytes in base64 (RFC 4648, section 4)");
     }
 
-    private static long number(
-            JsonNode object, String prefix, String key, long otherwise, long largest)
-            throws BadRequest {
-        JsonNode value = object.path(key);
-        if (value.isMissingNode()) {
-            return Math.min(otherwise, largest);
-        }
-        if (!value.isIntegralNumber()
-                || !value.canConvertToLong()
-                || value.asLong() < 0
-                || value.asLong() > largest) {
-            throw bad(prefix + key, value, "a whole number from 0 to " + largest);
-        }
-        return value.asLong();
-    }
-
     private boolean retain() throws BadRequest {
-        JsonNode value = body.path("retain");
-        if (value.isMissingNode()) {
-            return false;
+        boolean retain = body.flag("retain");
+        if (retain && !bounds.retain()) {
+            throw bad("retain", body.path("retain"), "false (retained messages are not available)");
         }
-        if (!value.isBoolean()) {
-            throw bad("retain", value, "true or false");
-        }
-        if (value.asBoolean() && !bounds.retain()) {
-            throw bad("retain", value, "false (retained messages are not available)");
-        }
-        return value.asBoolean();
+        return retain;
     }
 
-    private static JsonNode object(JsonNode body, String prefix, String key) throws BadRequest {
-        JsonNode value = body.path(key);
-        if (!value.isMissingNode() && !value.isObject()) {
-            throw bad(prefix + key, value, "a JSON object");
-        }
-        return value;
-    }
-
-    private static byte[] properties(JsonNode stated, byte[] payload) throws BadRequest {
+    private static byte[] properties(JsonObject stated, byte[] payload) throws BadRequest {
         ForwardedProperties all = new ForwardedProperties();
         JsonNode format = stated.path("payload-format");
         if (!format.isMissingNode()) {
@@ -222,17 +184,18 @@ final class PublishRequest {
 
     private static boolean isText(JsonNode format, byte[] payload) throws BadRequest {
         String key = "properties.payload-format";
-        if (!format.isString() || !List.of("text", "bytes").contains(format.asString())) {
+        String name = Tokens.fold(format.asString(""));
+        if (!List.of("text", "bytes").contains(name)) {
             throw bad(key, format, "\"text\" (UTF-8) or \"bytes\"");
         }
-        boolean text = format.asString().equals("text");
+        boolean text = name.equals("text");
         if (text && !Utf8.isWellFormed(payload, 0, payload.length)) {
             throw bad(key, format, "\"bytes\": the payload is no UTF-8 text without U+0000");
         }
         return text;
     }
 
-    private static @Nullable String text(JsonNode object, String key) throws BadRequest {
+    private static @Nullable String text(JsonObject object, String key) throws BadRequest {
         JsonNode value = object.path(key);
         return value.isMissingNode() ? null : text("properties." + key, value);
     }
@@ -248,11 +211,16 @@ final class PublishRequest {
         return text.isEmpty() || Utf8.encode(text).length > 0;
     }
 
-    /** {@code [["name", "value"], …]}: their order counts, and names may come again. */
+    /**
+     * {@code [["name", "value"], …]}: their order counts, and names may come again. Or an object.
+     */
     private static void users(JsonNode pairs, ForwardedProperties into) throws BadRequest {
         String key = "properties.user-properties";
-        String allowed = "a list of pairs: [[\"name\", \"value\"]]";
-        if (pairs.isMissingNode()) {
+        String allowed = "a list of pairs: [[\"name\", \"value\"]], or an object";
+        if (pairs.isMissingNode() || pairs.isObject()) {
+            for (Map.Entry<String, JsonNode> pair : pairs.properties()) {
+                into.user(text(key, StringNode.valueOf(pair.getKey())), text(key, pair.getValue()));
+            }
             return;
         }
         if (!pairs.isArray()) {

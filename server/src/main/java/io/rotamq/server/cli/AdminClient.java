@@ -11,8 +11,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
@@ -32,6 +35,7 @@ final class AdminClient implements AutoCloseable {
                     .connectTimeout(CONNECT)
                     .build();
     private final URI base;
+    private final List<String> warnings = new ArrayList<>();
 
     AdminClient(URI base) {
         this.base = base;
@@ -54,6 +58,11 @@ final class AdminClient implements AutoCloseable {
         int status() {
             return status;
         }
+    }
+
+    /** The warnings in the answers so far. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     JsonNode get(String path, Map<String, String> parameters) throws Failed {
@@ -82,6 +91,9 @@ final class AdminClient implements AutoCloseable {
         try {
             return answer(http.send(request, BodyHandlers.ofByteArray()));
         } catch (ConnectException e) {
+            if (isUnknownHost(e)) {
+                throw failed("unknown host " + base.getHost());
+            }
             throw failed("nothing answers at " + base + ": is the broker running there?");
         } catch (HttpTimeoutException e) {
             throw failed("no answer from " + base + " in time");
@@ -101,11 +113,18 @@ final class AdminClient implements AutoCloseable {
             throw failed("what answers at " + base + " is not the admin port of a broker");
         }
         if (response.statusCode() == 200) {
+            json.path("warnings").values().forEach(each -> warnings.add(each.asString("")));
             return json;
         }
         String problem = json.path("error").asString("HTTP status " + response.statusCode());
         boolean wrongUsage = response.statusCode() == 400;
         throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED);
+    }
+
+    private static boolean isUnknownHost(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof UnresolvedAddressException
+                || (cause != null && isUnknownHost(cause));
     }
 
     private static Failed failed(String message) {

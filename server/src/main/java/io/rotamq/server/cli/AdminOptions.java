@@ -3,6 +3,7 @@ package io.rotamq.server.cli;
 import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.Listener;
+import io.rotamq.server.text.Tokens;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -18,7 +19,10 @@ final class AdminOptions {
     @Option(
             names = "--admin",
             paramLabel = "URL",
-            description = "The admin port of the broker (default: " + DEFAULT + ").")
+            description =
+                    "The admin port of the broker: a URL, HOST:PORT or PORT (default: "
+                            + DEFAULT
+                            + ").")
     private @Nullable String url;
 
     @Option(
@@ -46,14 +50,28 @@ final class AdminOptions {
 
     private static URI parse(String text) throws BadAddress {
         try {
-            URI uri = new URI(text.replaceFirst("/+$", ""));
-            if ("http".equalsIgnoreCase(uri.getScheme()) && uri.getHost() != null) {
+            URI uri = new URI(asUrl(Tokens.unquote(text)).replaceFirst("/+$", ""));
+            if ("http".equalsIgnoreCase(uri.getScheme())
+                    && uri.getHost() != null
+                    && uri.getPort() <= 65_535) {
                 return uri;
             }
         } catch (URISyntaxException e) {
             // The same complaint.
         }
         throw new BadAddress("--admin: \"" + text + "\" is not a URL like " + DEFAULT);
+    }
+
+    /**
+     * Completes {@code host:port}, {@code host}, {@code :port} and {@code port} with the defaults.
+     */
+    private static String asUrl(String address) {
+        if (address.contains("://")) {
+            return address;
+        }
+        String authority =
+                address.replaceFirst("/+$", "").replaceFirst("^:?(\\d+)$", "127.0.0.1:$1");
+        return "http://" + authority + (authority.matches(".*(:\\d+|/.*)") ? "" : ":8080");
     }
 
     private static URI configured(Path file, Map<String, String> environment) throws BadAddress {

@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -42,8 +45,16 @@ final class ConfigCommand implements Callable<Integer> {
     static final class Check implements Callable<Integer> {
         private final Surroundings surroundings;
 
-        @Parameters(paramLabel = "FILE", description = "The configuration file.")
-        private Path file = Path.of("rotamq.yaml");
+        @Spec private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(arity = "0..1", paramLabel = "FILE", description = "The configuration file.")
+        private @Nullable Path argument;
+
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "The same, as start takes it.")
+        private @Nullable Path option;
 
         Check(Surroundings surroundings) {
             this.surroundings = surroundings;
@@ -51,12 +62,17 @@ final class ConfigCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
+            Path file = argument == null ? option : argument;
+            if (file == null || (argument != null && option != null)) {
+                throw new ParameterException(spec.commandLine(), "Give one configuration file");
+            }
             try {
                 LoadedConfiguration loaded = ConfigurationReader.read(file, Map.of(), List.of());
                 Path users = loaded.configuration().security().usersFile();
                 if (users != null) {
                     UsersFile.check(users);
                 }
+                loaded.warnings().forEach(surroundings::warn);
                 long count = loaded.settingsSet();
                 String settings = count == 1 ? " setting" : " settings";
                 surroundings.out().println(file + ": ok, " + count + settings);
@@ -87,7 +103,9 @@ final class ConfigCommand implements Callable<Integer> {
         @Override
         public Integer call() {
             try {
-                options.read(surroundings.environment()).lines().forEach(this::print);
+                LoadedConfiguration loaded = options.read(surroundings.environment());
+                options.warnings(loaded).forEach(surroundings::warn);
+                loaded.lines().forEach(this::print);
                 return ExitStatus.OK;
             } catch (ConfigurationException e) {
                 surroundings.complain(e);

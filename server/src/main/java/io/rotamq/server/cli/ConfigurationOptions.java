@@ -2,8 +2,9 @@ package io.rotamq.server.cli;
 
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ final class ConfigurationOptions {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "The directory for what outlives the process; the same as node.data.")
+            description = "The directory for persistent state; the same as node.data.")
     private @Nullable String data;
 
     @Option(
@@ -32,11 +33,28 @@ final class ConfigurationOptions {
     private List<String> assignments = new ArrayList<>();
 
     LoadedConfiguration read(Map<String, String> environment) throws ConfigurationException {
+        return source(environment).load();
+    }
+
+    ConfigurationSource source(Map<String, String> environment) throws ConfigurationException {
         List<Assignment> all = new ArrayList<>();
         if (data != null) {
             all.add(Assignment.data(data));
         }
         assignments.forEach(text -> all.add(Assignment.set(text)));
-        return ConfigurationReader.read(file, environment, all);
+        return new ConfigurationSource(file, environment, all);
+    }
+
+    /**
+     * The warnings of a configuration, and one for a file in the working directory that is unused.
+     */
+    List<String> warnings(LoadedConfiguration loaded) {
+        List<String> warnings = new ArrayList<>(loaded.warnings());
+        for (String name : List.of("rotamq.yaml", "rotamq.yml")) {
+            if (file == null && Files.exists(Path.of(name))) {
+                warnings.add("./" + name + " is not read; to use it, add --config " + name);
+            }
+        }
+        return warnings;
     }
 }

@@ -54,12 +54,13 @@ final class GroupsCommand implements Callable<Integer> {
         public Integer call() {
             try (AdminClient broker = new AdminClient(admin.base(surroundings.environment()))) {
                 ask(broker);
+                broker.warnings().forEach(surroundings::warn);
                 return ExitStatus.OK;
             } catch (AdminOptions.BadAddress e) {
                 surroundings.complain(e);
                 return ExitStatus.USAGE;
             } catch (AdminClient.Failed e) {
-                surroundings.complain(Table.harmless(String.valueOf(e.getMessage())));
+                surroundings.complain(e);
                 return e.status();
             }
         }
@@ -76,7 +77,11 @@ final class GroupsCommand implements Callable<Integer> {
 
         void print(JsonNode answer) {
             if (json) {
-                surroundings.out().println(answer.toPrettyString());
+                // JSON escapes only the ASCII controls; the escapes added here are JSON too.
+                answer.toPrettyString()
+                        .lines()
+                        .map(Table::harmless)
+                        .forEach(surroundings.out()::println);
             } else {
                 table(answer);
             }
@@ -104,10 +109,19 @@ final class GroupsCommand implements Callable<Integer> {
 
     @Command(name = "show", description = "Shows one group and its members.")
     static final class Show extends Showing {
-        @Parameters(index = "0", paramLabel = "SHARE", description = "The share name.")
+        private static final String SHARE_PREFIX = "$share/";
+
+        @Parameters(
+                index = "0",
+                paramLabel = "SHARE",
+                description = "The share name, or the whole subscription: $share/SHARE/FILTER.")
         private String share = "";
 
-        @Parameters(index = "1", paramLabel = "FILTER", description = "The topic filter.")
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "FILTER",
+                description = "The topic filter.")
         private String filter = "";
 
         Show(Surroundings surroundings) {
@@ -116,7 +130,19 @@ final class GroupsCommand implements Callable<Integer> {
 
         @Override
         void ask(AdminClient broker) throws AdminClient.Failed {
-            print(broker.get("/groups", Map.of("share", share, "filter", filter)));
+            String group = filter.isEmpty() ? share : share + "/" + filter;
+            String[] parts =
+                    (share.startsWith(SHARE_PREFIX)
+                                    ? group.substring(SHARE_PREFIX.length())
+                                    : group)
+                            .split("/", 2);
+            if (parts.length < 2 || parts[0].isEmpty()) {
+                throw new AdminClient.Failed(
+                        "name the group as SHARE FILTER, or as '$share/SHARE/FILTER' in single"
+                                + " quotes so that the shell keeps $share",
+                        ExitStatus.USAGE);
+            }
+            print(broker.get("/groups", Map.of("share", parts[0], "filter", parts[1])));
         }
 
         @Override

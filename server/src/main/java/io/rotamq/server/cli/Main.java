@@ -4,14 +4,19 @@ import io.rotamq.server.Broker;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command {@code rotamq}: finds the subcommand, runs it, and says how it went. */
 @Command(
@@ -32,6 +37,13 @@ public final class Main implements Callable<Integer> {
             description = "Show this help.")
     @SuppressWarnings("UnusedVariable") // its being there is what counts
     private boolean help;
+
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "Show the version.")
+    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    private boolean version;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -73,14 +85,22 @@ public final class Main implements Callable<Integer> {
         commandLine.addSubcommand(new BackupCommand(surroundings));
         commandLine.addSubcommand(new RestoreCommand(surroundings));
         commandLine.addSubcommand(StoreCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new VersionCommand(surroundings));
+        commandLine.addSubcommand(new ShowVersion());
+        commandLine.addSubcommand(new Help());
+        commandLine.getCommandSpec().version(Version.line());
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setOut(surroundings.out());
         commandLine.setErr(surroundings.err());
         commandLine.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
         commandLine.setParameterExceptionHandler(
                 (wrong, args) -> {
                     String command = wrong.getCommandLine().getCommandSpec().qualifiedName();
-                    surroundings.complain(wrong.getMessage() + " (see " + command + " --help)");
+                    surroundings.complain(
+                            wrong.getMessage()
+                                    + suggestion(wrong)
+                                    + " (see "
+                                    + command
+                                    + " --help)");
                     return ExitStatus.USAGE;
                 });
         return commandLine.execute(arguments);
@@ -91,6 +111,47 @@ public final class Main implements Callable<Integer> {
     public Integer call() {
         spec.commandLine().usage(spec.commandLine().getErr());
         return ExitStatus.USAGE;
+    }
+
+    private static String suggestion(ParameterException wrong) {
+        return wrong instanceof UnmatchedArgumentException unmatched
+                ? unmatched.getSuggestions().stream()
+                        .findFirst()
+                        .map(name -> "; did you mean " + name + "?")
+                        .orElse("")
+                : "";
+    }
+
+    @Command(name = "version", description = "Shows the version.")
+    private static final class ShowVersion implements Runnable {
+        @Spec private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public void run() {
+            spec.commandLine().getOut().println(Version.line());
+        }
+    }
+
+    /** Unlike picocli's own, it follows nested commands: {@code help groups set}. */
+    @Command(name = "help", description = "Shows the help of a command.")
+    private static final class Help implements Runnable {
+        @Spec private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(paramLabel = "COMMAND", description = "A command and its subcommand.")
+        private List<String> names = new ArrayList<>();
+
+        @Override
+        public void run() {
+            CommandLine command = spec.root().commandLine();
+            for (String name : names) {
+                CommandLine child = command.getSubcommands().get(name);
+                if (child == null) {
+                    throw new ParameterException(command, "Unknown command: '" + name + "'");
+                }
+                command = child;
+            }
+            command.usage(command.getOut());
+        }
     }
 
     private static PrintWriter utf8(java.io.PrintStream stream) {

@@ -2,6 +2,7 @@ package io.rotamq.server.cli;
 
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.config.ConfigurationException;
+import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.storage.Backup;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -31,7 +32,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            Path target = options.read(surroundings.environment()).configuration().storeDirectory();
+            LoadedConfiguration loaded = options.read(surroundings.environment());
+            options.warnings(loaded).forEach(surroundings::warn);
+            Path target = loaded.configuration().storeDirectory();
             Backup.restore(backup, target);
             surroundings.out().println("Restored " + backup + " to " + target);
             return ExitStatus.OK;

@@ -4,6 +4,10 @@ import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.ConfigurationException;
+import io.rotamq.server.config.ConfigurationSource;
+import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.logging.Logging;
+import io.rotamq.server.reload.Reloader;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -16,6 +20,7 @@ import picocli.CommandLine.Mixin;
         name = "start",
         description = {
             "Starts the broker and runs until SIGTERM or SIGINT.",
+            "SIGHUP reloads users, ACL, sharing rules, certificates and log level.",
             "When it accepts connections it prints one line on standard output; the log goes to"
                     + " standard error."
         })
@@ -34,14 +39,21 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Configuration configuration;
+        ConfigurationSource source;
+        LoadedConfiguration loaded;
         try {
-            configuration = options.read(surroundings.environment()).configuration();
+            source = options.source(surroundings.environment());
+            loaded = source.load();
         } catch (ConfigurationException e) {
             surroundings.complain(e);
             return ExitStatus.USAGE;
         }
+        Configuration configuration = loaded.configuration();
         Logging.configure(configuration.log());
+        Logger log = LoggerFactory.getLogger(StartCommand.class);
+        options.warnings(loaded).forEach(log::warn);
+        Reloader reloader = new Reloader(source);
+        stopSignal.onHangup(reloader::reload);
         stopSignal.arm();
         RunningBroker broker;
         try {
@@ -50,11 +62,12 @@ final class StartCommand implements Callable<Integer> {
             surroundings.complain(e);
             return ExitStatus.FAILED;
         }
-        Logger log = LoggerFactory.getLogger(StartCommand.class);
         configuration.security().notice().ifPresent(log::warn);
+        reloader.attach(broker);
         surroundings.out().println(readyLine(broker));
         surroundings.out().flush();
         stopSignal.await();
+        reloader.detach();
         log.info("Stopping");
         broker.stop();
         log.info("Stopped");

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.reload.HangupSignal;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -8,6 +9,9 @@ interface StopSignal {
 
     /** From now on a signal to end is kept for {@link #await} instead of ending the process. */
     void arm();
+
+    /** From now on SIGHUP runs the action instead of ending the process. */
+    default void onHangup(Runnable action) {}
 
     /** Waits until somebody wants the process to end. */
     void await() throws InterruptedException;
@@ -35,6 +39,11 @@ interface StopSignal {
         @Override
         public void arm() {
             Runtime.getRuntime().addShutdownHook(new Thread(this::shutDown, "stop"));
+        }
+
+        @Override
+        public void onHangup(Runnable action) {
+            HangupSignal.handle(action);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.text.FileErrors;
 import java.io.PrintWriter;
 import java.util.Map;
 
@@ -19,10 +20,14 @@ record Surroundings(
 
     /** Writes a message as this program's. */
     void complain(Exception wrong) {
-        complain(String.valueOf(wrong.getMessage()));
+        complain(FileErrors.describe(wrong));
     }
 
     void complain(String message) {
-        err.println("rotamq: " + message);
+        err.println("rotamq: " + Table.harmless(message));
+    }
+
+    void warn(String message) {
+        complain("warning: " + message);
     }
 }

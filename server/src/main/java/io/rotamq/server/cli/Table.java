@@ -3,16 +3,21 @@ package io.rotamq.server.cli;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Rows for people, in columns as wide as they have to be. What clients chose, such as their
  * identifiers, is printed without control characters, which a terminal would obey.
  */
 final class Table {
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
     private final List<List<String>> rows = new ArrayList<>();
 
     Table(String... titles) {
-        rows.add(List.of(titles));
+        add((Object[]) titles);
     }
 
     void add(Object... cells) {
@@ -39,19 +44,14 @@ final class Table {
         }
     }
 
+    /** Escapes control, format and line separator characters as JSON would. */
     static String harmless(String text) {
-        StringBuilder shown = new StringBuilder();
-        text.codePoints()
-                .forEach(
-                        c -> {
-                            int type = Character.getType(c);
-                            boolean acts = type == Character.CONTROL || type == Character.FORMAT;
-                            if (acts) {
-                                shown.append("\\u").append("%04x".formatted(c));
-                            } else {
-                                shown.appendCodePoint(c);
-                            }
-                        });
-        return shown.toString();
+        return UNPRINTABLE
+                .matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(escaped(match.group())));
+    }
+
+    private static String escaped(String character) {
+        return character.chars().mapToObj("\\u%04x"::formatted).collect(Collectors.joining());
     }
 }

@@ -11,4 +11,10 @@ final class Version {
         @Nullable String packed = Version.class.getPackage().getImplementationVersion();
         return packed == null ? "development" : packed;
     }
+
+    /** With the Java runtime, as {@code rotamq version} prints it. */
+    static String line() {
+        String java = Runtime.version() + " (" + System.getProperty("java.vendor") + ")";
+        return "RotaMQ " + text() + ", Java " + java;
+    }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.text.Tokens;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,9 +9,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that may be written at one place: in the file, or in an entry of a list in it. */
+/**
+ * The keys that may be written at one place: in the file, or in an entry of a list in it. Case,
+ * hyphens and underscores in a key make no difference.
+ */
 final class Catalogue {
     private final Map<String, Setting<?>> byKey = new LinkedHashMap<>();
+    private final Map<String, Setting<?>> byFoldedKey = new LinkedHashMap<>();
+    private final Map<String, Setting<?>> aliases = new LinkedHashMap<>();
 
     private Catalogue() {}
 
@@ -34,21 +40,34 @@ final class Catalogue {
     private static Catalogue of(List<Setting<?>> settings, Function<Setting<?>, String> key) {
         Catalogue catalogue = new Catalogue();
         for (Setting<?> setting : settings) {
-            if (catalogue.byKey.put(key.apply(setting), setting) != null) {
+            catalogue.byKey.put(key.apply(setting), setting);
+            if (catalogue.byFoldedKey.put(Tokens.fold(key.apply(setting)), setting) != null) {
                 throw new IllegalStateException("two settings named " + key.apply(setting));
             }
         }
         return catalogue;
     }
 
+    /** With further keys for some of the settings. */
+    static Catalogue withAliases(List<Setting<?>> settings, Map<String, Setting<?>> aliases) {
+        Catalogue catalogue = of(settings);
+        catalogue.aliases.putAll(aliases);
+        aliases.forEach((key, setting) -> catalogue.byFoldedKey.put(Tokens.fold(key), setting));
+        return catalogue;
+    }
+
+    Map<String, Setting<?>> aliases() {
+        return aliases;
+    }
+
     @Nullable Setting<?> find(String key) {
-        return byKey.get(key);
+        return byFoldedKey.get(Tokens.fold(key));
     }
 
     /** Whether settings lie below that key. */
     boolean isSection(String key) {
-        String prefix = key + ".";
-        return byKey.keySet().stream().anyMatch(known -> known.startsWith(prefix));
+        String prefix = Tokens.fold(key) + ".";
+        return byFoldedKey.keySet().stream().anyMatch(known -> known.startsWith(prefix));
     }
 
     Map<String, Setting<?>> settings() {
@@ -66,7 +85,10 @@ final class Catalogue {
     }
 
     private List<String> below(String section) {
-        return byKey.keySet().stream().filter(known -> known.startsWith(section + ".")).toList();
+        String prefix = Tokens.fold(section) + ".";
+        return byKey.keySet().stream()
+                .filter(known -> Tokens.fold(known).startsWith(prefix))
+                .toList();
     }
 
     private static void addSections(String key, Set<String> known) {

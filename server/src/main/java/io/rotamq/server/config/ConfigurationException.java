@@ -1,5 +1,7 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.text.Tokens;
+
 /**
  * The configuration cannot be used. The message is the one line that an operator is shown: where
  * (file and line, variable or argument), which key, which value, and what is allowed. It carries no
@@ -13,6 +15,7 @@ public final class ConfigurationException extends Exception {
     }
 
     static ConfigurationException at(Origin origin, String key, String problem) {
-        return new ConfigurationException(origin.describe() + ": " + key + ": " + problem);
+        return new ConfigurationException(
+                origin.describe() + ": " + Tokens.abbreviate(key) + ": " + problem);
     }
 }

@@ -1,7 +1,6 @@
 package io.rotamq.server.config;
 
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,21 +23,16 @@ public final class ConfigurationReader {
     public static LoadedConfiguration read(
             @Nullable Path file, Map<String, String> environment, List<Assignment> commandLine)
             throws ConfigurationException {
-        Map<Setting<?>, Raw> assigned = new HashMap<>();
-        if (file != null) {
-            assigned.putAll(YamlFile.read(file, Settings.CATALOGUE));
-        }
-        assigned.putAll(EnvironmentVariables.read(environment, Settings.CATALOGUE));
-        assigned.putAll(Assignment.read(commandLine, Settings.CATALOGUE));
-        return loaded(Values.of(assigned));
+        return new ConfigurationSource(file, environment, commandLine).load();
     }
 
-    private static LoadedConfiguration loaded(Values values) throws ConfigurationException {
+    static LoadedConfiguration loaded(Values values) throws ConfigurationException {
         Configuration configuration = Configuration.of(values);
         Consistency.check(configuration, values);
+        Lint.check(configuration, values);
         List<LoadedConfiguration.Line> lines =
                 Settings.ALL.stream().map(setting -> line(setting, values)).toList();
-        return new LoadedConfiguration(configuration, lines);
+        return new LoadedConfiguration(configuration, lines, values.warnings());
     }
 
     private static <T> LoadedConfiguration.Line line(Setting<T> setting, Values values) {

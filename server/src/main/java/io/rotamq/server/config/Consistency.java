@@ -2,8 +2,12 @@ package io.rotamq.server.config;
 
 import io.rotamq.server.config.SecuritySettings.AllowAnonymous;
 import io.rotamq.server.config.TlsSettings.ClientCertificate;
+import io.rotamq.server.text.FileErrors;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -99,10 +103,21 @@ final class Consistency {
     private void fileIsReadable(Setting<Optional<Path>> setting) throws ConfigurationException {
         Optional<Path> file = values.get(setting);
         if (file.isPresent() && !Files.isRegularFile(file.get())) {
-            throw values.conflict(setting, "there is no file " + file.get());
+            throw values.conflict(setting, whyNoFile(file.get(), values.text(setting)));
         }
         if (file.isPresent() && !Files.isReadable(file.get())) {
             throw values.conflict(setting, "no permission to read " + file.get());
+        }
+    }
+
+    private static String whyNoFile(Path file, String typed) {
+        try {
+            boolean directory = Files.readAttributes(file, BasicFileAttributes.class).isDirectory();
+            return file + (directory ? " is a directory" : " is not a regular file");
+        } catch (NoSuchFileException e) {
+            return "there is no file " + file + Lint.unexpanded(typed).map("; "::concat).orElse("");
+        } catch (IOException e) {
+            return "cannot read " + file + ": " + FileErrors.cause(e);
         }
     }
 

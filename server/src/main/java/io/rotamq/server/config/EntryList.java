@@ -3,8 +3,10 @@ package io.rotamq.server.config;
 import io.rotamq.server.config.Kind.BadValue;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The type of a setting that is an ordered list of entries with settings of their own. */
 record EntryList(Catalogue entry) implements Kind<List<Raw.Entry>> {
@@ -35,11 +37,19 @@ record EntryList(Catalogue entry) implements Kind<List<Raw.Entry>> {
     private String entry(Raw.Entry each) {
         return entry.settings().entrySet().stream()
                 .filter(known -> each.assigned().containsKey(known.getValue()))
-                .map(known -> known.getKey() + ": " + text(each.assigned().get(known.getValue())))
+                .map(known -> known.getKey() + ": " + text(known.getValue(), each))
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    private static String text(@Nullable Raw raw) {
-        return raw instanceof Raw.Scalar scalar ? YamlText.scalar(scalar.text()) : "";
+    private static String text(Setting<?> setting, Raw.Entry entry) {
+        Kind<?> kind = setting.kind();
+        return switch (Objects.requireNonNull(entry.assigned().get(setting))) {
+            case Raw.Table table -> ((EntryList) kind).show(table.entries());
+            case Raw.Scalar scalar when kind.list() ->
+                    Stream.of(scalar.text().split(Pattern.quote(kind.separator()), -1))
+                            .map(YamlText::scalar)
+                            .collect(Collectors.joining(", ", "[", "]"));
+            case Raw.Scalar scalar -> YamlText.scalar(kind.secret() ? "******" : scalar.text());
+        };
     }
 }

@@ -2,16 +2,16 @@ package io.rotamq.server.config;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Settings from the environment: {@code ROTAMQ_MQTT_PORT} sets {@code mqtt.port}. A variable with
  * our prefix that sets nothing is an error, because a misspelt one would be ignored in silence;
  * those that the launcher uses are not, nor those that Kubernetes gives every container when a
- * Service is called {@code rotamq}.
+ * Service's name begins with {@code rotamq}.
  */
 final class EnvironmentVariables {
     static final String PREFIX = "ROTAMQ_";
@@ -19,37 +19,48 @@ final class EnvironmentVariables {
     private static final List<String> OF_THE_LAUNCHER =
             List.of("ROTAMQ_HOME", "ROTAMQ_JAVA_HOME", "ROTAMQ_JAVA_OPTS");
 
-    // With a value, so that somebody who writes ROTAMQ_PORT=1884 is told of mqtt.port.
-    private static final Pattern OF_KUBERNETES =
+    /**
+     * Matched with the value: a Service {@code rotamq-mqtt} defines {@code ROTAMQ_MQTT_PORT} as a
+     * URL, while a number there is the setting.
+     */
+    private static final Pattern SERVICE_LINK =
             Pattern.compile(
-                    "ROTAMQ_(SERVICE_(HOST|PORT)(_\\w+)?=.*|PORT(_\\d+_\\w+)?=(tcp|udp|sctp)://.*|"
-                            + "PORT_\\d+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR)=.*)");
+                    "\\w+_(SERVICE_(HOST|PORT(_\\w+)?)=|PORT(_\\d+_\\w+)?=(tcp|udp|sctp)://|"
+                            + "PORT_\\d+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR)=)");
 
     private EnvironmentVariables() {}
+
+    static String name(String key) {
+        return PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+    }
 
     static Map<Setting<?>, Raw> read(Map<String, String> environment, Catalogue catalogue)
             throws ConfigurationException {
         Map<String, Setting<?>> byVariable = new LinkedHashMap<>();
-        catalogue.settings().values().forEach(each -> byVariable.put(each.variable(), each));
+        catalogue.settings().forEach((key, setting) -> byVariable.put(name(key), setting));
+        catalogue.aliases().forEach((key, setting) -> byVariable.put(name(key), setting));
         Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : new TreeMap<>(environment).entrySet()) {
             String variable = each.getKey();
-            @Nullable Setting<?> setting = byVariable.get(variable);
-            if (setting != null) {
-                Origin origin = new Origin.Environment(variable);
-                assigned.put(setting, new Raw.Scalar(setting.key(), each.getValue(), origin));
-            } else if (variable.startsWith(PREFIX) && !isForSomebodyElse(each)) {
+            if (isIgnored(variable, each.getValue())) {
+                continue;
+            }
+            Origin origin = new Origin.Environment(variable);
+            Setting<?> setting = byVariable.get(variable);
+            if (setting == null) {
                 throw new ConfigurationException(
-                        new Origin.Environment(variable).describe()
+                        origin.describe()
                                 + ": unknown setting"
                                 + NearMiss.suggestion(variable, byVariable.keySet()));
             }
+            new Raw.Scalar(setting.key(), each.getValue(), origin).assignOnce(setting, assigned);
         }
         return assigned;
     }
 
-    private static boolean isForSomebodyElse(Map.Entry<String, String> variable) {
-        return OF_THE_LAUNCHER.contains(variable.getKey())
-                || OF_KUBERNETES.matcher(variable.getKey() + "=" + variable.getValue()).matches();
+    private static boolean isIgnored(String variable, String value) {
+        return !variable.startsWith(PREFIX)
+                || OF_THE_LAUNCHER.contains(variable)
+                || SERVICE_LINK.matcher(variable + "=" + value).lookingAt();
     }
 }

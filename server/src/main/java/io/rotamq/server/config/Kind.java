@@ -30,10 +30,16 @@ interface Kind<T> {
     }
 
     /**
-     * Whether a YAML list of scalars is accepted, meaning the same as its items joined by commas.
+     * Whether a YAML list of scalars is accepted, meaning the same as its items joined by the
+     * {@link #separator}.
      */
     default boolean list() {
         return false;
+    }
+
+    /** What joins the items of a YAML list for {@link #parse}. */
+    default String separator() {
+        return ",";
     }
 
     /** Whether the value must not be shown. */

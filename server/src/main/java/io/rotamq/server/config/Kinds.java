@@ -1,11 +1,14 @@
 package io.rotamq.server.config;
 
 import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -22,7 +25,12 @@ final class Kinds {
 
     /** Any text, also none. */
     static Kind<String> text() {
-        return new Text();
+        return new Text(false);
+    }
+
+    /** Text of comma-separated items, which a file may also give as a list. */
+    static Kind<String> commaSeparated() {
+        return new Text(true);
     }
 
     /** Text that is never shown. */
@@ -32,7 +40,7 @@ final class Kinds {
 
     /** A host name or an address to listen on. */
     static Kind<String> host() {
-        return new Matching("a host name or an IP address", Pattern.compile("[^\\s/]+"));
+        return new HostText();
     }
 
     /** The path of an HTTP request. */
@@ -70,11 +78,8 @@ final class Kinds {
     private record Flag() implements Kind<Boolean> {
         @Override
         public Boolean parse(String text, Path base) throws BadValue {
-            return switch (text) {
-                case "true" -> true;
-                case "false" -> false;
-                default -> throw new BadValue(quoted(text) + " is neither true nor false");
-            };
+            return Tokens.bool(text)
+                    .orElseThrow(() -> new BadValue(quoted(text) + " is neither true nor false"));
         }
 
         @Override
@@ -83,7 +88,7 @@ final class Kinds {
         }
     }
 
-    private record Text() implements Kind<String> {
+    private record Text(boolean list) implements Kind<String> {
         @Override
         public String parse(String text, Path base) {
             return text;
@@ -120,18 +125,27 @@ final class Kinds {
     private record Matching(String allowed, Pattern pattern) implements Kind<String> {
         @Override
         public String parse(String text, Path base) throws BadValue {
-            if (!pattern.matcher(text).matches()) {
+            String token = Tokens.unquote(text);
+            if (!pattern.matcher(token).matches()) {
                 throw new BadValue(quoted(text) + " is not " + allowed);
             }
-            return text;
+            return token;
         }
     }
 
     private record Choice<E extends Enum<E>>(List<E> constants) implements Kind<E> {
+        private static final Map<String, String> SYNONYMS =
+                Map.of(
+                        "warning", "warn", "tls1.2", "tlsv1.2", "tls1.3", "tlsv1.3", "1.2",
+                        "tlsv1.2", "1.3", "tlsv1.3");
+
         @Override
         public E parse(String text, Path base) throws BadValue {
+            String word = Tokens.fold(text);
+            String flag = Tokens.bool(text).map(String::valueOf).orElse(word);
             for (E constant : constants) {
-                if (show(constant).equals(text)) {
+                String name = Tokens.fold(show(constant));
+                if (name.equals(word) || name.equals(flag) || name.equals(SYNONYMS.get(word))) {
                     return constant;
                 }
             }
@@ -267,10 +281,24 @@ final class Kinds {
     }
 
     static String quoted(String text) {
-        return '"' + text + '"';
+        return '"' + Tokens.abbreviate(text) + '"';
     }
 
+    /**
+     * Surrounding spaces are dropped unless the path exists with them, so that a store which was
+     * created under such a name is still found. {@link YamlDocument} has already removed a trailing
+     * no-break space.
+     */
     private static Optional<Path> resolve(String text, Path base) {
+        String stripped = Tokens.strip(text);
+        return Stream.of(text, stripped, stripped + "\u00A0")
+                .flatMap(name -> path(name, base).stream())
+                .filter(Files::exists)
+                .findFirst()
+                .or(() -> path(stripped, base));
+    }
+
+    private static Optional<Path> path(String text, Path base) {
         try {
             return text.isEmpty() ? Optional.empty() : Optional.of(base.resolve(text).normalize());
         } catch (InvalidPathException e) {

@@ -6,10 +6,18 @@ import java.util.List;
  * A configuration, and where each of its values came from.
  *
  * @param lines all settings, in the order of the reference page
+ * @param warnings about values that are valid but probably unintended, each with origin and key
  */
-public record LoadedConfiguration(Configuration configuration, List<Line> lines) {
+public record LoadedConfiguration(
+        Configuration configuration, List<Line> lines, List<String> warnings) {
     public LoadedConfiguration {
         lines = List.copyOf(lines);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Without warnings. */
+    public LoadedConfiguration(Configuration configuration, List<Line> lines) {
+        this(configuration, lines, List.of());
     }
 
     /**

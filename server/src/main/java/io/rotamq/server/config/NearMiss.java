@@ -1,9 +1,9 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.text.Tokens;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 
 /** Finds what somebody may have meant by a name that is not known. */
 final class NearMiss {
@@ -18,12 +18,12 @@ final class NearMiss {
     }
 
     private static List<String> near(String name, Collection<String> known) {
-        String wanted = plain(name);
+        String wanted = Tokens.fold(Tokens.abbreviate(name));
         int tolerance = Math.max(1, wanted.length() / 5);
         record Candidate(String name, int distance) {}
         List<Candidate> candidates =
                 known.stream()
-                        .map(key -> new Candidate(key, distance(wanted, plain(key))))
+                        .map(key -> new Candidate(key, distance(wanted, Tokens.fold(key))))
                         .sorted(Comparator.comparingInt(Candidate::distance))
                         .toList();
         List<String> near =
@@ -40,7 +40,7 @@ final class NearMiss {
         return known.stream()
                 .filter(
                         key ->
-                                plain(key.substring(key.lastIndexOf('.') + 1))
+                                Tokens.fold(key.substring(key.lastIndexOf('.') + 1))
                                         .equals(lastPart(wanted)))
                 .limit(MOST)
                 .toList();
@@ -48,11 +48,6 @@ final class NearMiss {
 
     private static String lastPart(String plain) {
         return plain.substring(plain.lastIndexOf('.') + 1);
-    }
-
-    /** Case and the choice between kebab-case, snake_case and camelCase are no difference. */
-    private static String plain(String name) {
-        return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
     }
 
     /** The number of characters to insert, remove, replace or swap with their neighbour. */

@@ -3,13 +3,13 @@ package io.rotamq.server.config;
 import static io.rotamq.server.config.Kinds.quoted;
 
 import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.text.Numbers;
+import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The types of value that are numbers with a range: counts, ports, sizes, durations, shares. */
 final class Quantities {
@@ -17,7 +17,6 @@ final class Quantities {
     static final long MIB = 1024 * KIB;
     static final long GIB = 1024 * MIB;
 
-    private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*([A-Za-z%]*)");
     private static final Map<String, Long> SIZE_UNITS = sizeUnits();
     private static final Map<String, Long> TIME_UNITS = timeUnits();
 
@@ -47,20 +46,33 @@ final class Quantities {
         return new Span(min, max);
     }
 
-    private record Whole(int min, int max) implements Kind<Integer> {
-        private static final Pattern DIGITS = Pattern.compile("-?\\d+");
+    /**
+     * A whole number of seconds, which may also be written as a duration: {@code 60}, {@code 1m}.
+     */
+    static Kind<Integer> seconds(int min, int max) {
+        return new Seconds(min, max);
+    }
 
+    private record Seconds(int min, int max) implements Kind<Integer> {
         @Override
         public Integer parse(String text, Path base) throws BadValue {
-            if (!DIGITS.matcher(text).matches()) {
-                throw new BadValue(quoted(text) + " is not a whole number");
+            long millis = inRange(text, read(Numbers::millis, text), min * 1000L, max * 1000L);
+            if (millis % 1000 != 0) {
+                throw new BadValue(quoted(text) + " is not a whole number of seconds");
             }
-            BigInteger value = new BigInteger(text);
-            if (value.compareTo(BigInteger.valueOf(min)) < 0
-                    || value.compareTo(BigInteger.valueOf(max)) > 0) {
-                throw new BadValue(text + " is out of range");
-            }
-            return value.intValue();
+            return (int) (millis / 1000);
+        }
+
+        @Override
+        public String allowed() {
+            return "seconds from " + min + " to " + max;
+        }
+    }
+
+    private record Whole(int min, int max) implements Kind<Integer> {
+        @Override
+        public Integer parse(String text, Path base) throws BadValue {
+            return (int) inRange(text, read(Numbers::whole, text), min, max);
         }
 
         @Override
@@ -72,27 +84,19 @@ final class Quantities {
     private record Size(long min, long max, boolean ofHeap) implements Kind<Long> {
         @Override
         public Long parse(String text, Path base) throws BadValue {
-            Matcher parts = NUMBER_AND_UNIT.matcher(text);
-            if (!parts.matches()) {
-                throw new BadValue(quoted(text) + " is not a size");
+            if (ofHeap && text.contains("%")) {
+                return shareOfHeap(text, read(Numbers::percent, text).doubleValue());
             }
-            long number = Long.parseLong(parts.group(1));
-            if (ofHeap && parts.group(2).equals("%")) {
-                return shareOfHeap(text, number);
-            }
-            Long unit = SIZE_UNITS.get(parts.group(2));
-            if (unit == null) {
-                throw new BadValue(quoted(text) + " is not a size: unknown unit");
-            }
-            return inRange(text, number, unit, min, max);
+            return inRange(text, read(Numbers::bytes, text), min, max);
         }
 
         /** The heap is that of this process, so the default follows the machine it runs on. */
-        private long shareOfHeap(String text, long percent) throws BadValue {
+        private long shareOfHeap(String text, double percent) throws BadValue {
             if (percent < 1 || percent > 90) {
                 throw new BadValue(text + " is out of range");
             }
-            return Math.clamp(Runtime.getRuntime().maxMemory() / 100 * percent, min, max);
+            long onePercent = Runtime.getRuntime().maxMemory() / 100;
+            return Math.clamp((long) (onePercent * percent), min, max);
         }
 
         @Override
@@ -115,17 +119,8 @@ final class Quantities {
     private record Span(Duration min, Duration max) implements Kind<Duration> {
         @Override
         public Duration parse(String text, Path base) throws BadValue {
-            Matcher parts = NUMBER_AND_UNIT.matcher(text);
-            if (!parts.matches()) {
-                throw new BadValue(quoted(text) + " is not a duration");
-            }
-            String name = parts.group(2);
-            Long unit = name.isEmpty() ? Long.valueOf(1000) : TIME_UNITS.get(name);
-            if (unit == null) {
-                throw new BadValue(quoted(text) + " is not a duration: unknown unit");
-            }
-            long number = Long.parseLong(parts.group(1));
-            return Duration.ofMillis(inRange(text, number, unit, min.toMillis(), max.toMillis()));
+            BigInteger millis = read(Numbers::millis, text);
+            return Duration.ofMillis(inRange(text, millis, min.toMillis(), max.toMillis()));
         }
 
         @Override
@@ -143,13 +138,23 @@ final class Quantities {
         }
     }
 
-    private static long inRange(String text, long number, long unit, long min, long max)
-            throws BadValue {
-        boolean tooMuch = number > Long.MAX_VALUE / unit;
-        if (tooMuch || number * unit < min || number * unit > max) {
-            throw new BadValue(text + " is out of range");
+    private interface Parser<T> {
+        T parse(String text) throws Numbers.Malformed;
+    }
+
+    private static <T> T read(Parser<T> parser, String text) throws BadValue {
+        try {
+            return parser.parse(text);
+        } catch (Numbers.Malformed e) {
+            throw new BadValue(String.valueOf(e.getMessage()));
         }
-        return number * unit;
+    }
+
+    private static long inRange(String text, BigInteger value, long min, long max) throws BadValue {
+        if (value.bitLength() >= Long.SIZE || value.longValue() < min || value.longValue() > max) {
+            throw new BadValue(Tokens.strip(text) + " is out of range");
+        }
+        return value.longValue();
     }
 
     /** The value in the largest unit that divides it; the units are in descending order. */

@@ -11,6 +11,16 @@ sealed interface Raw {
 
     Origin origin();
 
+    /** Adds this assignment, unless the same source has assigned the setting already. */
+    default void assignOnce(Setting<?> setting, Map<Setting<?>, Raw> assigned)
+            throws ConfigurationException {
+        Raw earlier = assigned.put(setting, this);
+        if (earlier != null) {
+            throw ConfigurationException.at(
+                    origin(), key(), "set twice, first at " + earlier.origin().describe());
+        }
+    }
+
     /** The text of one value. */
     record Scalar(String key, String text, Origin origin) implements Raw {}
 

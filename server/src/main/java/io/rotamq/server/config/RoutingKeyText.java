@@ -2,6 +2,7 @@ package io.rotamq.server.config;
 
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -19,17 +20,20 @@ record RoutingKeyText() implements Kind<RoutingKey> {
 
     @Override
     public RoutingKey parse(String text, Path base) throws BadValue {
-        if (text.equals(TOPIC)) {
+        int colon = text.indexOf(':');
+        String keyword = Tokens.fold(colon < 0 ? text : text.substring(0, colon + 1));
+        String argument = text.substring(colon + 1);
+        if (keyword.equals(Tokens.fold(TOPIC))) {
             return RoutingKey.BY_TOPIC;
         }
-        if (text.equals(CLIENT_ID)) {
+        if (keyword.equals(Tokens.fold(CLIENT_ID))) {
             return RoutingKey.BY_CLIENT_ID;
         }
-        if (text.startsWith(LEVEL)) {
-            return new RoutingKey.TopicLevel(level(text, text.substring(LEVEL.length())));
+        if (keyword.equals(Tokens.fold(LEVEL))) {
+            return new RoutingKey.TopicLevel(level(text, Tokens.strip(argument)));
         }
-        if (text.startsWith(PROPERTY) && text.length() > PROPERTY.length()) {
-            return new RoutingKey.UserProperty(text.substring(PROPERTY.length()));
+        if (keyword.equals(Tokens.fold(PROPERTY)) && !argument.isEmpty()) {
+            return new RoutingKey.UserProperty(argument);
         }
         throw new BadValue(Kinds.quoted(text) + " is not a routing key");
     }

@@ -1,6 +1,5 @@
 package io.rotamq.server.config;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +25,7 @@ record Setting<T>(
 
     /** The name of the environment variable that sets it: {@code ROTAMQ_MQTT_PORT}. */
     String variable() {
-        return EnvironmentVariables.PREFIX
-                + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+        return EnvironmentVariables.name(key);
     }
 
     // Settings are constants: two of them are the same only if they are the same object.

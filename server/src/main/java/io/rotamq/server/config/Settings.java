@@ -1,6 +1,7 @@
 package io.rotamq.server.config;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The table of all settings. Reading, checking, showing and documenting go through it; a setting
@@ -29,7 +30,14 @@ final class Settings {
     static final List<Setting<?>> ALL =
             SECTIONS.stream().<Setting<?>>flatMap(section -> section.settings().stream()).toList();
 
-    static final Catalogue CATALOGUE = Catalogue.of(ALL);
+    /** EMQX's keys for the same settings; its values mean the same here. */
+    private static final Map<String, Setting<?>> ALIASES =
+            Map.of(
+                    "mqtt.shared_subscription", SharingSettings.ENABLED,
+                    "mqtt.shared_subscription_strategy", GroupOptions.DEFAULT_STRATEGY,
+                    "mqtt.shared_subscription_initial_sticky_pick", GroupOptions.INITIAL_PICK);
+
+    static final Catalogue CATALOGUE = Catalogue.withAliases(ALL, ALIASES);
 
     private Settings() {}
 }

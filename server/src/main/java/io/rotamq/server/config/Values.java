@@ -2,23 +2,33 @@ package io.rotamq.server.config;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** The values that were set, read according to their settings; immutable. */
+/**
+ * The values that were set, read according to their settings. Immutable but for the warnings, which
+ * one thread collects while the configuration is read.
+ */
 final class Values {
     private static final Origin DEFAULT = new Origin.Default();
 
     private final Map<Setting<?>, Value<?>> values;
 
-    private Values(Map<Setting<?>, Value<?>> values) {
+    /** Shared with the values derived from these. */
+    private final Set<String> warnings;
+
+    private Values(Map<Setting<?>, Value<?>> values, Set<String> warnings) {
+        this.warnings = warnings;
         this.values = values;
     }
 
-    private record Value<T>(T value, String key, Origin origin) {}
+    private record Value<T>(T value, String text, String key, Origin origin) {}
 
     /** Reads what was assigned; the first value that is not allowed ends it. */
     static Values of(Map<Setting<?>, Raw> assigned) throws ConfigurationException {
-        return new Values(Map.of()).with(assigned);
+        return new Values(Map.of(), new LinkedHashSet<>()).with(assigned);
     }
 
     /** These values, overridden by what an entry of a list assigns. */
@@ -27,14 +37,14 @@ final class Values {
         for (Map.Entry<Setting<?>, Raw> each : assigned.entrySet()) {
             all.put(each.getKey(), read(each.getKey(), each.getValue()));
         }
-        return new Values(all);
+        return new Values(all, warnings);
     }
 
     /** These values, and others where these say nothing. */
     Values over(Values others) {
         Map<Setting<?>, Value<?>> all = new HashMap<>(others.values);
         all.putAll(values);
-        return new Values(all);
+        return new Values(all, warnings);
     }
 
     <T> T get(Setting<T> setting) {
@@ -65,6 +75,29 @@ final class Values {
                 : ConfigurationException.at(value.origin(), value.key(), problem);
     }
 
+    /** The value as it was typed; empty if it is not set. */
+    String text(Setting<?> setting) {
+        Value<?> value = values.get(setting);
+        return value == null ? "" : value.text();
+    }
+
+    /** Notes a value that is allowed but probably unintended; the problem includes the fix. */
+    void warn(Setting<?> setting, String problem) {
+        warn(String.valueOf(conflict(setting, problem).getMessage()));
+    }
+
+    void warn(Raw.Entry entry, String problem) {
+        warn(entry.origin().describe() + ": " + entry.name() + ": " + problem);
+    }
+
+    void warn(String message) {
+        warnings.add(message);
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
     private static <T> T defaultOf(Setting<T> setting) {
         try {
             return setting.kind().parse(setting.defaultText(), Path.of(""));
@@ -76,9 +109,13 @@ final class Values {
 
     private static <T> Value<?> read(Setting<T> setting, Raw raw) throws ConfigurationException {
         return switch (raw) {
-            case Raw.Table table -> new Value<>(table.entries(), table.key(), table.origin());
+            case Raw.Table table -> new Value<>(table.entries(), "", table.key(), table.origin());
             case Raw.Scalar scalar ->
-                    new Value<>(parse(setting.kind(), scalar), scalar.key(), scalar.origin());
+                    new Value<>(
+                            parse(setting.kind(), scalar),
+                            scalar.text(),
+                            scalar.key(),
+                            scalar.origin());
         };
     }
 

@@ -1,22 +1,18 @@
 package io.rotamq.server.config;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import java.util.Set;
 import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -29,11 +25,16 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * as nodes and not as objects, because objects have forgotten their lines.
  */
 final class YamlFile {
-    /** Lenient about keys, because the complaint about one shall have its line. */
-    private static final LoadSettings LENIENT =
-            LoadSettings.builder().setAllowNonScalarKeys(true).build();
+    /** Aliases let a small file expand enormously; this bounds the characters that are visited. */
+    private static final int MAX_EXPANDED_MEBIBYTES = 8;
+
+    private static final String MERGE = "<<";
+
+    /** As in Compose files, top-level keys with this prefix only hold anchors. */
+    private static final String EXTENSION = "x-";
 
     private final Path file;
+    private long expanded;
 
     private YamlFile(Path file) {
         this.file = file;
@@ -46,8 +47,8 @@ final class YamlFile {
 
     private Map<Setting<?>, Raw> assigned(Catalogue catalogue) throws ConfigurationException {
         Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
-        Optional<Node> root = compose(text());
-        if (root.isPresent() && !isNull(root.get())) {
+        Optional<Node> root = YamlDocument.read(file);
+        if (root.isPresent()) {
             if (!(root.get() instanceof MappingNode mapping)) {
                 throw new ConfigurationException(
                         at(root.get()).describe() + ": the file is not a mapping of settings");
@@ -55,40 +56,6 @@ final class YamlFile {
             collect("", "", mapping, catalogue, assigned);
         }
         return assigned;
-    }
-
-    private String text() throws ConfigurationException {
-        try {
-            byte[] bytes = Files.readAllBytes(file);
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            throw new ConfigurationException(file + ": the file is not UTF-8 text");
-        } catch (NoSuchFileException e) {
-            throw new ConfigurationException(
-                    file + ": cannot read the file: there is no such file");
-        } catch (IOException e) {
-            throw new ConfigurationException(file + ": cannot read the file: " + reason(e));
-        }
-    }
-
-    private String reason(IOException e) {
-        if (Files.isDirectory(file)) {
-            return "it is a directory";
-        }
-        return Files.isReadable(file) ? String.valueOf(e.getMessage()) : "permission denied";
-    }
-
-    private Optional<Node> compose(String text) throws ConfigurationException {
-        try {
-            return new Compose(LENIENT).composeString(text);
-        } catch (MarkedYamlEngineException e) {
-            Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
-            String where = mark.map(m -> ":" + (m.getLine() + 1)).orElse("");
-            throw new ConfigurationException(file + where + ": not valid YAML: " + e.getProblem());
-        } catch (YamlEngineException e) {
-            throw new ConfigurationException(
-                    file + ": not valid YAML: " + firstLine(String.valueOf(e.getMessage())));
-        }
     }
 
     /**
@@ -104,27 +71,80 @@ final class YamlFile {
             Catalogue catalogue,
             Map<Setting<?>, Raw> assigned)
             throws ConfigurationException {
-        for (NodeTuple tuple : mapping.getValue()) {
-            if (!(tuple.getKeyNode() instanceof ScalarNode name)) {
-                throw new ConfigurationException(
-                        at(tuple.getKeyNode()).describe() + ": a key must be a plain name");
-            }
+        for (NodeTuple tuple : merged(mapping)) {
+            ScalarNode name = key(tuple);
             String key = prefix + name.getValue();
             Setting<?> setting = catalogue.find(key);
             if (setting != null) {
-                Raw raw = value(setting, shown + key, at(name), tuple.getValueNode());
-                Raw earlier = assigned.put(setting, raw);
-                if (earlier != null) {
-                    throw ConfigurationException.at(
-                            at(name),
-                            shown + key,
-                            "set twice, first at " + earlier.origin().describe());
-                }
+                value(setting, shown + key, at(name), tuple.getValueNode())
+                        .assignOnce(setting, assigned);
             } else if (catalogue.isSection(key)) {
                 section(shown, key, name, tuple.getValueNode(), catalogue, assigned);
-            } else {
+            } else if (!(shown + key).startsWith(EXTENSION)) {
                 throw ConfigurationException.at(at(name), shown + key, catalogue.unknown(key));
             }
+        }
+    }
+
+    /**
+     * The entries of a mapping with its merge keys resolved: its own win, then those of earlier
+     * sources. The library merges only under the core schema, which would turn names such as {@code
+     * Null} into nulls.
+     */
+    private List<NodeTuple> merged(MappingNode mapping) throws ConfigurationException {
+        List<NodeTuple> entries = new ArrayList<>();
+        Map<String, Node> owners = new HashMap<>();
+        Set<Node> visited = new HashSet<>();
+        Deque<MappingNode> pending = new ArrayDeque<>(List.of(mapping));
+        while (!pending.isEmpty()) {
+            MappingNode source = pending.pop();
+            if (!visited.add(source)) {
+                continue;
+            }
+            for (NodeTuple tuple : source.getValue()) {
+                String name = key(tuple).getValue();
+                count(tuple.getKeyNode());
+                if (name.equals(MERGE)) {
+                    mergeSources(tuple).reversed().forEach(pending::push);
+                } else if (owners.computeIfAbsent(Tokens.fold(name), _ -> source).equals(source)) {
+                    entries.add(tuple);
+                }
+            }
+        }
+        return entries;
+    }
+
+    private List<MappingNode> mergeSources(NodeTuple merge) throws ConfigurationException {
+        Node value = merge.getValueNode();
+        List<MappingNode> sources = new ArrayList<>();
+        for (Node item : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
+            count(item);
+            if (!(item instanceof MappingNode source)) {
+                throw ConfigurationException.at(
+                        at(merge.getKeyNode()), MERGE, "takes a mapping or a list of mappings");
+            }
+            sources.add(source);
+        }
+        return sources;
+    }
+
+    private ScalarNode key(NodeTuple tuple) throws ConfigurationException {
+        if (tuple.getKeyNode() instanceof ScalarNode name) {
+            return name;
+        }
+        throw new ConfigurationException(
+                at(tuple.getKeyNode()).describe() + ": a key must be a plain name");
+    }
+
+    /** A mapping counts as a short line, so that a list of empty ones is bounded too. */
+    private void count(Node node) throws ConfigurationException {
+        expanded += node instanceof ScalarNode scalar ? scalar.getValue().length() + 1 : 16;
+        if (expanded > MAX_EXPANDED_MEBIBYTES * Quantities.MIB) {
+            throw new ConfigurationException(
+                    file
+                            + ": with its aliases expanded, the file exceeds the limit of "
+                            + MAX_EXPANDED_MEBIBYTES
+                            + " MiB");
         }
     }
 
@@ -138,7 +158,7 @@ final class YamlFile {
             throws ConfigurationException {
         if (value instanceof MappingNode mapping) {
             collect(shown, key + ".", mapping, catalogue, assigned);
-        } else if (!isNull(value)) { // a section whose lines are all comments says nothing
+        } else if (!isEmpty(value)) { // a section whose lines are all comments says nothing
             throw ConfigurationException.at(
                     at(name), shown + key, "is a section with settings below it, not a value");
         }
@@ -146,11 +166,18 @@ final class YamlFile {
 
     private Raw value(Setting<?> setting, String shown, Origin origin, Node node)
             throws ConfigurationException {
+        count(node);
         if (setting.kind() instanceof EntryList list) {
             return table(list, shown, origin, node);
         }
         if (isNull(node)) {
-            throw wrongType(setting, shown, origin, "has no value");
+            throw wrongType(
+                    setting,
+                    shown,
+                    origin,
+                    setting.kind() instanceof TopicFilterText
+                            ? "has no value (an unquoted # begins a comment)"
+                            : "has no value");
         }
         return switch (node) {
             case ScalarNode scalar -> new Raw.Scalar(shown, scalar.getValue(), origin);
@@ -168,15 +195,16 @@ final class YamlFile {
             if (!(item instanceof ScalarNode scalar)) {
                 throw wrongType(setting, shown, at(item), "has an item that is not a plain value");
             }
+            count(item);
             items.add(scalar.getValue());
         }
-        return String.join(",", items);
+        return String.join(setting.kind().separator(), items);
     }
 
     private Raw table(EntryList list, String shown, Origin origin, Node node)
             throws ConfigurationException {
         List<Raw.Entry> entries = new ArrayList<>();
-        if (isNull(node)) {
+        if (isEmpty(node)) {
             return new Raw.Table(shown, entries, origin);
         }
         if (!(node instanceof SequenceNode sequence)) {
@@ -184,6 +212,7 @@ final class YamlFile {
                     origin, shown, "is not a list; allowed: " + list.allowed());
         }
         for (Node item : sequence.getValue()) {
+            count(item);
             String name = shown + "[" + (entries.size() + 1) + "]";
             if (!(item instanceof MappingNode mapping)) {
                 throw ConfigurationException.at(
@@ -210,7 +239,9 @@ final class YamlFile {
         return new Origin.FileLine(file, node.getStartMark().map(Mark::getLine).orElse(0) + 1);
     }
 
-    private static String firstLine(String message) {
-        return message.lines().findFirst().orElse("");
+    /** Where a mapping or list is expected, YAML's other spellings of null cannot be text. */
+    private static boolean isEmpty(Node node) {
+        return isNull(node)
+                || (node instanceof ScalarNode scalar && scalar.getValue().matches("~|Null|NULL"));
     }
 }

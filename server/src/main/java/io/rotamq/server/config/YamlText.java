@@ -20,7 +20,7 @@ final class YamlText {
                         c -> {
                             if (c == '"' || c == '\\') {
                                 quoted.append('\\').append((char) c);
-                            } else if (c < ' ' || c == 0x7F) {
+                            } else if (Character.isISOControl(c)) {
                                 quoted.append(String.format("\\x%02x", c));
                             } else {
                                 quoted.append((char) c);

@@ -139,11 +139,11 @@ class PublishOverHttpTest {
                     {"topic":""}                                        | topic: "
                     {"topic":"a/+"}                                     | topic: "a/+"; allowed: text of 1 to 65535 bytes
                     {"topic":7}                                         | topic: 7; allowed: text
-                    {"topic":"t","QoS":1}                               | QoS: there is no such key; allowed: topic, payload, payload-base64, qos
+                    {"topic":"t","qso":1}                               | qso: there is no such key; allowed: topic, payload, payload-base64, qos
                     {"topic":"t","qos":3}                               | qos: 3; allowed: a whole number from 0 to 2
-                    {"topic":"t","qos":"1"}                             | qos: "1"; allowed: a whole number from 0 to 2
+                    {"topic":"t","qos":"x"}                             | qos: "x"; allowed: a whole number from 0 to 2
                     {"topic":"t","qos":1.5}                             | qos: 1.5; allowed: a whole number
-                    {"topic":"t","retain":1}                            | retain: 1; allowed: true or false
+                    {"topic":"t","retain":2}                            | retain: 2; allowed: true or false
                     {"topic":"t","payload":{"a":1}}                     | payload: {"a":1}; allowed: text; for other bytes
                     {"topic":"t","payload":"\\ud800"}                   | payload:
                     {"topic":"t","payload":"","payload-base64":""}      | payload-base64: there is a payload too; allowed: one of them
@@ -155,7 +155,7 @@ class PublishOverHttpTest {
                     {"topic":"t","payload-base64":"/w==","properties":{"payload-format":"text"}} | properties.payload-format: "text"; allowed: "bytes"
                     {"topic":"t","properties":{"content-type":"\\u0000"}} | properties.content-type:
                     {"topic":"t","properties":{"response-topic":"#"}}   | properties.response-topic: "#"; allowed:
-                    {"topic":"t","properties":{"user-properties":{"a":"b"}}} | properties.user-properties: {"a":"b"}; allowed: a list of pairs
+                    {"topic":"t","properties":{"user-properties":"a=b"}}     | properties.user-properties: "a=b"; allowed: a list of pairs
                     {"topic":"t","properties":{"user-properties":[["a"]]}}   | properties.user-properties: ["a"]; allowed: a list of pairs
                     []                                                  | the body is not a JSON object
                     {"topic":"t"                                        | the body is not valid JSON

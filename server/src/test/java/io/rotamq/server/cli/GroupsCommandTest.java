@@ -162,7 +162,7 @@ class GroupsCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1:8080", "ftp://127.0.0.1", "http://", "http://a b"})
+    @ValueSource(strings = {"127.0.0.1:70000", "ftp://127.0.0.1", "http://", "http://a b"})
     void wantsAUrl(String url) {
         assertThat(run("groups", "list", "--admin", url)).isEqualTo(2);
 

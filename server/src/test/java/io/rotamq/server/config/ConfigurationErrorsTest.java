@@ -38,7 +38,7 @@ class ConfigurationErrorsTest {
                 "mqtt.port|-1|-1 is out of range; allowed: a whole number from 0 to 65535",
                 "mqtt.port|99999999999999999999|99999999999999999999 is out of range; allowed: a"
                         + " whole number from 0 to 65535",
-                "mqtt.enabled|yes|\"yes\" is neither true nor false; allowed: true or false",
+                "mqtt.enabled|maybe|\"maybe\" is neither true nor false; allowed: true or false",
                 "mqtt.host|``|\"\" is not a host name or an IP address; allowed: a host name or an"
                         + " IP address",
                 "websocket.path|mqtt|\"mqtt\" is not a path that begins with /; allowed: a path"
@@ -55,7 +55,7 @@ class ConfigurationErrorsTest {
                         + " TLSv1.3",
                 "limits.max-packet-size|256MiB|256MiB is out of range; allowed: a size from 1KiB to"
                         + " 268435455 (plain number: bytes; KiB, MiB, GiB)",
-                "limits.max-packet-size|1MB|\"1MB\" is not a size: unknown unit; allowed: a size"
+                "limits.max-packet-size|1MX|\"1MX\" is not a size: unknown unit; allowed: a size"
                         + " from 1KiB to 268435455 (plain number: bytes; KiB, MiB, GiB)",
                 "limits.max-packet-size|999999999999GiB|999999999999GiB is out of range; allowed: a"
                         + " size from 1KiB to 268435455 (plain number: bytes; KiB, MiB, GiB)",
@@ -85,9 +85,9 @@ class ConfigurationErrorsTest {
             delimiter = '|',
             value = {
                 "mqtt.prot|; did you mean mqtt.port?",
-                "mqtt.maxQos|; did you mean mqtt.max-qos?",
-                "MQTT.PORT|; did you mean mqtt.port?",
-                "limits.max_packet_size|; did you mean limits.max-packet-size?",
+                "mqtt.maxQoz|; did you mean mqtt.max-qos?",
+                "MQTT.PROT|; did you mean mqtt.port?",
+                "limits.max_paket_size|; did you mean limits.max-packet-size?",
                 "sharing.high-water|; did you mean sharing.backlog.high-water?",
                 "port|; did you mean mqtt.port or tls.port or websocket.port?",
                 "colour|''"
@@ -139,7 +139,7 @@ class ConfigurationErrorsTest {
         assertThat(errorInFile("mqtt:\n\tport: 1883\n"))
                 .startsWith(file() + ":2: not valid YAML: ");
         assertThat(errorInFile("mqtt: {}\n---\nmqtt: {}\n"))
-                .startsWith(file() + ":2: not valid YAML: ");
+                .isEqualTo(file() + ":3: a second YAML document; remove the --- before it");
         assertThat(errorInFile("mqtt: \u0001\n")).startsWith(file() + ": not valid YAML: ");
     }
 

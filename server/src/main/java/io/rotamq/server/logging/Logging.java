@@ -1,4 +1,4 @@
-package io.rotamq.server.cli;
+package io.rotamq.server.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import io.rotamq.server.config.LogSettings;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -16,15 +17,15 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  * Sets up the log as configured. By hand and not from an XML file: the parser would take a good
  * part of the time that a start may take.
  */
-final class Logging {
+public final class Logging {
     /** What clients and operators chose, and what is logged of it, cannot begin another line. */
     private static final String PATTERN =
-            "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %replace(%msg){'\\p{Cntrl}+',"
-                    + " ' '}%n";
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}:"
+                    + " %replace(%msg){'[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+', ' '}%n";
 
     private Logging() {}
 
-    static void configure(LogSettings settings) {
+    public static void configure(LogSettings settings) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         configure(context, settings);
@@ -46,21 +47,24 @@ final class Logging {
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
         appender.start();
-        ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.addAppender(appender);
-        root.setLevel(Level.valueOf(settings.level().name()));
-        quiet(context, root.getLevel());
+        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+        setLevel(context, settings.level());
+    }
+
+    /** Changes the level of the running log; no message is lost meanwhile. */
+    public static void setLevel(LogSettings.Level level) {
+        setLevel((LoggerContext) LoggerFactory.getILoggerFactory(), level);
     }
 
     /**
      * What libraries tell about their own start is of no use to an operator, nor are gRPC's stack
      * traces of every stranger that fails at TLS: the link counts those.
      */
-    private static void quiet(LoggerContext context, Level level) {
-        if (level.isGreaterOrEqual(Level.INFO) && !level.isGreaterOrEqual(Level.WARN)) {
-            context.getLogger("io.grpc").setLevel(Level.WARN);
-            context.getLogger("io.helidon").setLevel(Level.WARN);
-            context.getLogger("io.netty").setLevel(Level.WARN);
+    private static void setLevel(LoggerContext context, LogSettings.Level configured) {
+        Level level = Level.valueOf(configured.name());
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level);
+        for (String library : List.of("io.grpc", "io.helidon", "io.netty")) {
+            context.getLogger(library).setLevel(level.equals(Level.INFO) ? Level.WARN : level);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.rotamq.server.cli;
+package io.rotamq.server.logging;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;

@@ -1,0 +1,58 @@
+package io.rotamq.server.reload;
+
+import io.rotamq.server.RunningBroker;
+import io.rotamq.server.config.ConfigurationException;
+import io.rotamq.server.config.ConfigurationSource;
+import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.logging.Logging;
+import io.rotamq.server.text.FileErrors;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies a changed configuration, completely or not at all, and logs the outcome. Thread-safe:
+ * reloads run one at a time, and never while the broker starts or stops.
+ */
+public final class Reloader {
+    private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+
+    private final ConfigurationSource source;
+    private @Nullable RunningBroker broker;
+    private boolean deferred;
+
+    public Reloader(ConfigurationSource source) {
+        this.source = source;
+    }
+
+    /** Enables reloads, and runs one if it was requested during startup. */
+    public synchronized void attach(RunningBroker started) {
+        broker = started;
+        if (deferred) {
+            reload();
+        }
+    }
+
+    /** Waits for a reload in progress and ignores later requests. */
+    public synchronized void detach() {
+        broker = null;
+    }
+
+    public synchronized void reload() {
+        if (broker == null) {
+            deferred = true;
+            return;
+        }
+        try {
+            LoadedConfiguration loaded = source.reload();
+            broker.reload(loaded.configuration());
+            Logging.setLevel(loaded.configuration().log().level());
+            loaded.warnings().forEach(LOG::warn);
+            loaded.configuration().security().notice().ifPresent(LOG::warn);
+            LOG.info("Reloaded users, ACL, sharing rules, certificates and log level");
+        } catch (ConfigurationException | IOException e) {
+            LOG.error("Reload failed, nothing was changed: {}", FileErrors.describe(e));
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Parsing of text that people type, shared by the configuration, the admin API and the command
+ * line.
+ */
+@NullMarked
+package io.rotamq.server.text;
+
+import org.jspecify.annotations.NullMarked;
