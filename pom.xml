@@ -44,6 +44,7 @@
     <jctools.version>4.0.5</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
+    <mustache.version>0.9.14</mustache.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
@@ -187,6 +188,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.spullara.mustache.java</groupId>
+        <artifactId>compiler</artifactId>
+        <version>${mustache.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

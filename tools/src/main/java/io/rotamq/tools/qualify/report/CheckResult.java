@@ -1,0 +1,19 @@
+package io.rotamq.tools.qualify.report;
+
+import java.util.List;
+
+/**
+ * A check's finding and its evidence.
+ *
+ * @param method what the check does
+ * @param published the event ids of the records that the broker accepted, in order
+ * @param cleanupFailures sessions and retained messages that are left to expire
+ */
+public record CheckResult(
+        String id,
+        String method,
+        Finding finding,
+        List<String> published,
+        List<RecordTrace> records,
+        List<ClientEvent> events,
+        List<String> cleanupFailures) {}
