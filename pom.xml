@@ -36,6 +36,7 @@
 
     <!-- The newest Netty whose native transport can be had with it. -->
     <netty.version>4.2.18.Final</netty.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.82.0</grpc.version>
     <helidon.version>4.5.0</helidon.version>
@@ -193,6 +194,11 @@
         <groupId>com.github.spullara.mustache.java</groupId>
         <artifactId>compiler</artifactId>
         <version>${mustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>
