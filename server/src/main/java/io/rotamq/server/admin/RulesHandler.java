@@ -7,6 +7,7 @@ import io.helidon.webserver.http.ServerResponse;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.Glob;
+import io.rotamq.server.config.RulePatterns;
 import io.rotamq.server.config.SharingRule;
 import io.rotamq.server.config.SharingRules;
 import java.io.IOException;
@@ -71,14 +72,18 @@ record RulesHandler(Sharing sharing) implements Handler {
                             + String.join(", ", SharingRule.keys()));
         }
         sharing.set(rule, merged);
-        answer(rule.share(), rule.filter(), response);
+        answer(
+                rule.share(),
+                rule.filter(),
+                RulePatterns.warnings(rule.share(), rule.filter()),
+                response);
     }
 
     private void reset(ServerRequest request, ServerResponse response) throws Sharing.NoAgreement {
         Glob share = pattern(request, "share");
         Glob filter = pattern(request, "filter");
         if (sharing.reset(share, filter)) {
-            answer(share, filter, response);
+            answer(share, filter, List.of(), response);
         } else {
             Json.refuse(
                     response,
@@ -96,7 +101,7 @@ record RulesHandler(Sharing sharing) implements Handler {
     }
 
     /** Says how many groups it was about, so that a misspelt pattern is noticed. */
-    private void answer(Glob share, Glob filter, ServerResponse response) {
+    private void answer(Glob share, Glob filter, List<String> warnings, ServerResponse response) {
         AtomicInteger matching = new AtomicInteger();
         sharing.forEachName(
                 (shareName, topicFilter) -> {
@@ -108,6 +113,9 @@ record RulesHandler(Sharing sharing) implements Handler {
         body.put("share", share.pattern());
         body.put("filter", filter.pattern());
         body.put("groups", matching.get());
+        if (!warnings.isEmpty()) {
+            body.put("warnings", warnings);
+        }
         Json.send(response, Status.OK_200, body);
     }
 }

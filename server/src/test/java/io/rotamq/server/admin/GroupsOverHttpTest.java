@@ -329,7 +329,11 @@ class GroupsOverHttpTest {
                         + " backlog.overflow, backlog.high-water, backlog.slow-limit,"
                         + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",
-                "{\"strategy\":null}|strategy: is neither text nor a number",
+                "{\"strategy\":null}|the rule says nothing but share and filter; allowed:"
+                        + " strategy, initial-pick, key, offline-members, max-members,"
+                        + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
+                        + " backlog.overflow, backlog.high-water, backlog.slow-limit,"
+                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic",
                 "{\"backlog.overflow\":\"slow\",\"backlog\":{\"overflow\":\"slow\"}}|"
                         + "backlog.overflow: is set twice",
                 "{\"share\":\"\",\"strategy\":\"sticky\"}|share: the pattern is empty and would"

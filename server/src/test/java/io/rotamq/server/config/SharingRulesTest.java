@@ -119,7 +119,7 @@ class SharingRulesTest {
                 "topic-level:-1",
                 "topic-level:99999",
                 "'user-property:'",
-                "Topic"
+                "Topik"
             })
     void refusesOtherRoutingKeysAndSaysWhatIsAllowed(String text) {
         String plain = text.replace("'", "");
