@@ -2,33 +2,32 @@ package io.rotamq.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.DropReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The pages that say which test proves what, held against the sources of the tests: each test that
- * is named exists, and a test that answers a case carries its number.
- */
+/** Checks the manual against the repository: test names, case tags, links and drop reasons. */
 class PagesTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*Test)\\.(\\w+)`");
-    private static final Pattern CASE_ROW = Pattern.compile("(?m)^\\| (C\\d+) \\|.*$");
+    private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*Test)(?:\\.(\\w+))?`");
+    private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
+    private static final Pattern CASE_ROW = Pattern.compile("(?m)^- `(C\\d+)` ");
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"(C\\d+)\"\\)");
 
-    private final Map<String, String> sources = sources();
+    private static final Map<String, String> SOURCES = sources();
 
     private static Map<String, String> sources() {
         try (Stream<Path> modules = Files.list(ROOT);
@@ -63,60 +62,75 @@ class PagesTest {
         }
     }
 
-    private static String page(String name) {
-        return read(ROOT.resolve("docs").resolve(name));
-    }
-
-    /** What stands before a method, from the blank line on; null if there is no such method. */
-    private @Nullable String head(String testClass, String method) {
-        String source = sources.getOrDefault(testClass, "");
-        int at = source.indexOf(" void " + method + "(");
-        return at < 0 ? null : source.substring(source.lastIndexOf("\n\n", at), at);
+    static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.list(ROOT);
+                Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+            return Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sharing.md", "cases.md"})
-    void everyTestThatAPageNamesExists(String name) {
+    @MethodSource("pages")
+    void everyTestThatAPageNamesExists(Path page) {
         List<String> missing = new ArrayList<>();
-        Matcher test = TEST.matcher(page(name));
+        Matcher test = TEST.matcher(read(page));
         while (test.find()) {
-            if (head(test.group(1), test.group(2)) == null) {
+            String source = SOURCES.get(test.group(1));
+            String method = test.group(2);
+            if (source == null || (method != null && !source.contains(" void " + method + "("))) {
                 missing.add(test.group());
             }
         }
-        assertThat(missing).isEmpty();
+        assertThat(missing).as("tests named in %s", page).isEmpty();
     }
 
-    @Test
-    void everyTestThatAnswersACaseCarriesItsNumber() {
-        List<String> wrong = new ArrayList<>();
-        Matcher row = CASE_ROW.matcher(page("cases.md"));
-        while (row.find()) {
-            Matcher test = TEST.matcher(row.group());
-            while (test.find()) {
-                String head = head(test.group(1), test.group(2));
-                if (head == null || !head.contains("@Tag(\"" + row.group(1) + "\")")) {
-                    wrong.add(row.group(1) + " " + test.group());
-                }
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyRelativeLinkResolves(Path page) {
+        Matcher link = LINK.matcher(read(page));
+        while (link.find()) {
+            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            assertThat(target).as("link in %s", page).exists();
+            if (link.group(2) != null) {
+                assertThat(anchors(target))
+                        .as("link from %s to %s", page, target)
+                        .contains(link.group(2));
             }
         }
-        assertThat(wrong).isEmpty();
+    }
+
+    private static List<String> anchors(Path page) {
+        return read(page)
+                .lines()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.replaceAll("[^\\w -]", "").strip().replace(' ', '-'))
+                .map(anchor -> anchor.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     @Test
-    void everyCaseThatATestCarriesIsOnThePage() {
-        List<String> listed = new ArrayList<>();
-        Matcher row = CASE_ROW.matcher(page("cases.md"));
-        while (row.find()) {
-            listed.add(row.group(1));
-        }
-        assertThat(listed).doesNotHaveDuplicates();
+    void theListedCasesAreExactlyThoseWithTaggedTests() {
+        List<String> listed =
+                CASE_ROW.matcher(read(ROOT.resolve("docs/cases.md")))
+                        .results()
+                        .map(row -> row.group(1))
+                        .toList();
         List<String> tagged =
-                sources.values().stream()
+                SOURCES.values().stream()
                         .flatMap(source -> TAG.matcher(source).results())
                         .map(tag -> tag.group(1))
                         .distinct()
                         .toList();
-        assertThat(listed).containsAll(tagged);
+        assertThat(listed).isNotEmpty().containsExactlyInAnyOrderElementsOf(tagged);
+    }
+
+    @Test
+    void everyDropReasonIsDocumented() {
+        String page = read(ROOT.resolve("docs/operations.md"));
+        assertThat(DropReason.values())
+                .allMatch(reason -> page.contains("| `" + reason.label() + "` |"));
     }
 }

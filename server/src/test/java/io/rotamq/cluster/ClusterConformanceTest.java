@@ -51,7 +51,11 @@ class ClusterConformanceTest {
         nodes.n1.awaitSubscriptions(client);
         nodes.n3.awaitSubscriptions(client);
         Consumer subscriber = crew.take(client);
-        List<Feed> feeds = List.of(crew.feed(nodes.n1, "p", 1), crew.feed(nodes.n2, "q", 1), crew.feed(nodes.n3, "r", 2));
+        List<Feed> feeds =
+                List.of(
+                        crew.feed(nodes.n1, "p", 1),
+                        crew.feed(nodes.n2, "q", 1),
+                        crew.feed(nodes.n3, "r", 2));
 
         ThreeNodes.atOnce(feeds.stream().map(feed -> () -> feed.publish(200)));
 

@@ -36,7 +36,8 @@ class ConformanceRestartTest extends Restarted {
     @Tag("MQTT-4.1.0-1")
     void mqtt311SessionsSurviveARestart() {
         start();
-        assertSessionsSurviveRestart(ConnectPacket.v4("publisher").resume(), ConnectPacket.v4("subscriber").resume());
+        assertSessionsSurviveRestart(
+                ConnectPacket.v4("publisher").resume(), ConnectPacket.v4("subscriber").resume());
     }
 
     private void assertSessionsSurviveRestart(ConnectPacket sender, ConnectPacket receiver) {
@@ -88,7 +89,9 @@ class ConformanceRestartTest extends Restarted {
     @Tag("mqtt311")
     @Tag("MQTT-4.8.0-2")
     void aStorageErrorClosesOnlyThePublishersConnection() throws IOException {
-        assumeThat(Files.getFileStore(data).getUsableSpace()).as("free space, below the largest reserve").isLessThan(1L << 40);
+        assumeThat(Files.getFileStore(data).getUsableSpace())
+                .as("free space, below the largest reserve")
+                .isLessThan(1L << 40);
         start();
         subscriber(lasting("subscriber"), topic, 1).leave();
         down();
