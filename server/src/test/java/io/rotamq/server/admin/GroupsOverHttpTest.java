@@ -326,8 +326,7 @@ class GroupsOverHttpTest {
                 "{\"strategi\":\"sticky\"}|strategi: unknown setting; did you mean strategy?",
                 "{\"backlog\":5}|backlog: holds settings and is none itself; allowed:"
                         + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
-                        + " backlog.overflow, backlog.high-water, backlog.slow-limit,"
-                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic",
+                        + " backlog.overflow, backlog.high-water, backlog.slow-limit",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",
                 "{\"strategy\":null}|the rule says nothing but share and filter; allowed:"
                         + " strategy, initial-pick, key, offline-members, max-members,"
