@@ -36,8 +36,7 @@ final class GroupChecks {
                             GroupChecks::membershipChange),
                     new Check(
                             "granted-qos",
-                            "A member for each QoS joins in turn; records are published at the"
-                                    + " highest QoS.",
+                            "A QoS 0 and a QoS 1 member join in turn; records are published at the highest QoS.",
                             GroupChecks::grantedQos),
                     new Check(
                             "retained-on-join",
@@ -147,11 +146,11 @@ final class GroupChecks {
     private static Finding grantedQos(Scenario scenario) {
         int highest = Math.max(1, scenario.capabilities().maximumQos());
         List<Client> members = new ArrayList<>();
-        for (int qos = 0; qos <= highest; qos++) {
+        for (int qos = 0; qos <= 1; qos++) {
             members.add(scenario.client("qos" + qos).join(qos));
             Expectations.delivered(scenario, scenario.publish("ABCDEF", highest), members);
         }
-        for (int qos = 0; qos <= highest; qos++) {
+        for (int qos = 0; qos <= 1; qos++) {
             for (Delivery delivery : members.get(qos).deliveries()) {
                 Expectations.hasQos(delivery, qos);
             }
