@@ -47,10 +47,12 @@
     <logback.version>1.6.6</logback.version>
     <mustache.version>0.9.14</mustache.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
@@ -151,6 +153,12 @@
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-worker</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
         <artifactId>rotamq-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -199,6 +207,16 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite-jdbc.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -36,7 +36,8 @@ final class GroupChecks {
                             GroupChecks::membershipChange),
                     new Check(
                             "granted-qos",
-                            "A QoS 0 and a QoS 1 member join in turn; records are published at the highest QoS.",
+                            "A QoS 0 and a QoS 1 member join in turn; records are published at the"
+                                    + " highest QoS.",
                             GroupChecks::grantedQos),
                     new Check(
                             "retained-on-join",
