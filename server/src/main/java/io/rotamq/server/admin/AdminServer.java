@@ -65,7 +65,11 @@ public final class AdminServer {
             throws IOException {
         HttpRouting.Builder routing = HttpRouting.builder();
         serve(routing, "/health/live", (request, response) -> response.send("live\n"));
-        serve(routing, "/health/ready", new ReadyHandler(phase, durability, membership, sharing));
+        serve(
+                routing,
+                "/health/ready",
+                new ReadyHandler(
+                        phase, durability, membership, sharing, HealthCheck.among(sources)));
         serve(routing, "/metrics", new MetricsHandler(sources));
         serve(routing, "/groups", new GroupsHandler(sharing, membership));
         serve(routing, "/cluster", new ClusterHandler(membership));
