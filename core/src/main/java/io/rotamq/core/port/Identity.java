@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +19,20 @@ public record Identity(String clientId, @Nullable String username, ConnectionInf
         return new Identity(clientId, anonymous ? null : username, NO_CONNECTION);
     }
 
+    /** False for an {@linkplain #offline offline} identity. */
+    public boolean hasConnection() {
+        return !connection.equals(NO_CONNECTION);
+    }
+
     @Override
     public void logFields(BiConsumer<String, String> fields) {
-        fields.accept("client", clientId);
+        if (!clientId.isEmpty()) {
+            fields.accept("client", clientId);
+        }
         if (username != null) {
             fields.accept("user", username);
         }
-        if (!connection.remoteAddress().isEmpty()) {
+        if (hasConnection()) {
             fields.accept("address", connection.remoteAddress());
         }
     }
@@ -32,6 +40,8 @@ public record Identity(String clientId, @Nullable String username, ConnectionInf
     /** A client in a reconnect loop has a new port each time, but is one subject. */
     @Override
     public Object logKey() {
-        return clientId.isEmpty() && username != null ? username : clientId;
+        String address = connection.remoteAddress();
+        return Arrays.asList(
+                clientId, username, address.substring(0, address.lastIndexOf(':') + 1));
     }
 }

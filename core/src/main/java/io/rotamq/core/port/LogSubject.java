@@ -10,7 +10,7 @@ public interface LogSubject {
     /** Passes each identifying field, name and raw value. The log quotes and escapes values. */
     void logFields(BiConsumer<String, String> fields);
 
-    /** Repeated events with equal keys are summarised in one line. Must not allocate. */
+    /** Repeated events with equal keys are summarised in one line. Called for every event. */
     default Object logKey() {
         return this;
     }

@@ -66,7 +66,7 @@ public final class Meter {
     }
 
     /**
-     * Counts and logs {@code n} discarded messages. Allocates only if a line is written.
+     * Counts and logs {@code n} discarded messages.
      *
      * @param detail the {@code TopicName} of the message, or an explanation
      */
