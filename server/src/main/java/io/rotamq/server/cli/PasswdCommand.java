@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Writes a user into the file that {@code security.users-file} names. */
@@ -29,19 +30,31 @@ final class PasswdCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "USER", description = "The name of the user.")
     private String user = "";
 
+    @Option(
+            names = {"--iterations", "--cost"},
+            paramLabel = "N",
+            description =
+                    "PBKDF2 iterations (default: ${DEFAULT-VALUE}). Lower it only for long,"
+                            + " randomly generated passwords.")
+    private int iterations = UsersFile.DEFAULT_ITERATIONS;
+
     PasswdCommand(Surroundings surroundings) {
         this.surroundings = surroundings;
     }
 
     @Override
     public Integer call() {
+        if (iterations < 1 || iterations > UsersFile.MAX_ITERATIONS) {
+            surroundings.complain("--iterations must be from 1 to " + UsersFile.MAX_ITERATIONS);
+            return ExitStatus.USAGE;
+        }
         try {
             @Nullable String password = surroundings.password().read("Password of " + user + ": ");
             if (password == null || password.isEmpty()) {
                 surroundings.complain("no password given");
                 return ExitStatus.USAGE;
             }
-            UsersFile.set(file, user, password.getBytes(StandardCharsets.UTF_8));
+            UsersFile.set(file, user, password.getBytes(StandardCharsets.UTF_8), iterations);
             return ExitStatus.OK;
         } catch (IOException e) {
             surroundings.complain(e);

@@ -87,8 +87,9 @@ public record SecuritySettings(
                     "security.users-file",
                     Kinds.file(),
                     "",
-                    "The file with user names and password hashes, written by `rotamq passwd`."
-                            + " Changes to it are noticed.");
+                    "The file with user names and password hashes, written by `rotamq passwd` or"
+                            + " `mosquitto_passwd`. Changes apply within two seconds, also to"
+                            + " connected clients.");
 
     private static final Setting<Glob> ACL_USER =
             Setting.of("user", Kinds.glob(), "*", "The user names to which the rule applies.");
@@ -103,7 +104,7 @@ public record SecuritySettings(
                     "#",
                     "A topic filter; `%u` and `%c` in it stand for user name and client identifier."
                         + " A subscription is allowed if the filter covers it, and denied if the"
-                        + " two overlap.");
+                        + " two overlap. `$share/NAME/FILTER` names share groups.");
     private static final Setting<Permission> ACL_PERMISSION =
             Setting.of("permission", Kinds.choice(Permission.class), "allow", "What it says.");
     static final Setting<List<Raw.Entry>> ACL =
@@ -139,6 +140,12 @@ public record SecuritySettings(
         List<AclRule> acl = new ArrayList<>();
         for (Raw.Entry entry : values.get(ACL)) {
             acl.add(rule(entry, values.with(entry.assigned()), users.isPresent()));
+        }
+        AclWarnings warnings = new AclWarnings(acl);
+        List<Raw.Entry> entries = values.get(ACL);
+        for (int i = 0; i < entries.size(); i++) {
+            Raw.Entry entry = entries.get(i);
+            warnings.of(i).ifPresent(warning -> values.warn(entry, warning));
         }
         return new SecuritySettings(values.get(ALLOW_ANONYMOUS), users.orElse(null), acl);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any loop. Two loops that work out the same thing at once waste a little time, no more.
  */
 final class AccessRules implements Authorizer {
-    private static final Decision DENIED = new Decision.Denied("no rule allows it");
+
     private static final int KEPT = 4096;
 
     private final List<AclRule> rules;
@@ -34,12 +34,17 @@ final class AccessRules implements Authorizer {
 
     @Override
     public Decision publish(Identity client, TopicName topic) {
-        return rulesFor(client).mayPublish(topic) ? Decision.ALLOWED : DENIED;
+        return rulesFor(client).publish(topic);
     }
 
     @Override
     public Decision subscribe(Identity client, TopicFilter filter) {
-        return rulesFor(client).maySubscribe(filter) ? Decision.ALLOWED : DENIED;
+        return rulesFor(client).subscribe(null, filter);
+    }
+
+    @Override
+    public Decision join(Identity client, String shareName, TopicFilter filter) {
+        return rulesFor(client).subscribe(shareName, filter);
     }
 
     private ClientRules rulesFor(Identity client) {

@@ -1,8 +1,11 @@
 package io.rotamq.server.security;
 
+import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.mqtt.topic.TopicPattern;
 import io.rotamq.server.config.Glob;
 import io.rotamq.server.config.SecuritySettings.AclRule;
 import io.rotamq.server.config.SecuritySettings.Action;
@@ -12,51 +15,93 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the rules mean for one client: placeholders filled in, and only those that concern it. */
-record ClientRules(Identity client, List<Rule> rules) {
+record ClientRules(
+        Identity client, List<PublishRule> publishRules, List<SubscribeRule> subscribeRules) {
+    private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
 
-    /** A rule with the topics that it means for the client. */
-    private record Rule(Action action, boolean allow, TopicFilter filter, TopicPattern pattern) {
-        boolean concerns(Action asked) {
-            return action == Action.ALL || action == asked;
+    private record PublishRule(TopicFilter filter, Decision decision) {}
+
+    private record SubscribeRule(
+            @Nullable SharePattern share, TopicPattern topics, Decision decision) {
+        boolean allows() {
+            return decision instanceof Decision.Allowed;
+        }
+
+        boolean isNameOnly() {
+            return share != null && share.isNameOnly();
+        }
+
+        /** A denial applies on any overlap, or a wider filter would evade it. */
+        boolean appliesTo(@Nullable String shareName, TopicPattern asked) {
+            if (share != null && (shareName == null || !share.matchesName(shareName))) {
+                return false;
+            }
+            return isNameOnly() || (allows() ? topics.covers(asked) : topics.overlaps(asked));
         }
     }
 
     static ClientRules of(List<AclRule> all, Identity client) {
-        List<Rule> rules = new ArrayList<>();
-        for (AclRule each : all) {
-            if (isFor(each.user(), client.username()) && each.client().matches(client.clientId())) {
-                String topic = topic(each, client);
-                TopicFilter filter = topic == null ? null : TopicFilter.parse(topic);
-                if (filter != null) {
-                    boolean allow = each.permission() == Permission.ALLOW;
-                    TopicPattern pattern = TopicPattern.of(filter.toString());
-                    rules.add(new Rule(each.action(), allow, filter, pattern));
-                }
+        ClientRules rules = new ClientRules(client, new ArrayList<>(), new ArrayList<>());
+        for (int i = 0; i < all.size(); i++) {
+            AclRule rule = all.get(i);
+            if (isFor(rule.user(), client.username()) && rule.client().matches(client.clientId())) {
+                rules.add(rule, i + 1);
             }
         }
-        return new ClientRules(client, List.copyOf(rules));
+        return rules;
     }
 
-    boolean mayPublish(TopicName topic) {
-        for (Rule rule : rules) {
-            if (rule.concerns(Action.PUBLISH) && rule.filter().matches(topic)) {
-                return rule.allow();
+    private void add(AclRule rule, int number) {
+        String topic = topic(rule, client);
+        TopicFilter filter = topic == null ? null : TopicFilter.parse(topic);
+        if (filter == null) {
+            return;
+        }
+        Decision decision =
+                rule.permission() == Permission.ALLOW
+                        ? Decision.ALLOWED
+                        : new Decision.Denied("denied by ACL rule " + number);
+        SharePattern share = SharePattern.parse(filter.toString());
+        if (share == null && rule.action() != Action.SUBSCRIBE) {
+            publishRules.add(new PublishRule(filter, decision));
+        }
+        if (rule.action() != Action.PUBLISH) {
+            TopicPattern topics =
+                    share == null ? TopicPattern.of(filter.toString()) : share.topics();
+            subscribeRules.add(new SubscribeRule(share, topics, decision));
+        }
+    }
+
+    Decision publish(TopicName topic) {
+        for (int i = 0; i < publishRules.size(); i++) {
+            PublishRule rule = publishRules.get(i);
+            if (rule.filter().matches(topic)) {
+                return rule.decision();
             }
         }
-        return false;
+        return NO_RULE;
     }
 
-    /** A rule that denies is not to be evaded by asking for more than it names. */
-    boolean maySubscribe(TopicFilter filter) {
+    /**
+     * Allowing {@code $share/name/#} overrides later denials of that group, but leaves the topics
+     * to the other rules: permission to use a share name is not permission to read everything.
+     *
+     * @param shareName null for a subscription that is not shared
+     */
+    Decision subscribe(@Nullable String shareName, TopicFilter filter) {
         TopicPattern asked = TopicPattern.of(filter.toString());
-        for (Rule rule : rules) {
-            boolean applies =
-                    rule.allow() ? rule.pattern().covers(asked) : rule.pattern().overlaps(asked);
-            if (rule.concerns(Action.SUBSCRIBE) && applies) {
-                return rule.allow();
+        boolean nameAllowed = false;
+        for (SubscribeRule rule : subscribeRules) {
+            if (!rule.appliesTo(shareName, asked)) {
+                continue;
+            }
+            if (rule.allows() && rule.isNameOnly()) {
+                nameAllowed = true;
+            } else if (rule.allows() || rule.share() == null || !nameAllowed) {
+                return rule.decision();
             }
         }
-        return false;
+        return NO_RULE;
     }
 
     private static boolean isFor(Glob pattern, @Nullable String user) {
@@ -77,7 +122,15 @@ record ClientRules(Identity client, List<Rule> rules) {
         if (!usable) {
             return rule.permission() == Permission.ALLOW ? null : "#";
         }
-        return fill(topic, user == null ? "" : user, client.clientId());
+        String filled = fill(topic, user == null ? "" : user, client.clientId());
+        // A client must not reach the broker's topics by calling itself $SYS or $share.
+        boolean escapes = isReserved(filled) && !isReserved(topic);
+        return escapes && rule.permission() == Permission.ALLOW ? null : filled;
+    }
+
+    private static boolean isReserved(String topic) {
+        return topic.startsWith("$")
+                && (topic.startsWith("$SYS/") || SharePattern.hasSharePrefix(topic));
     }
 
     /**
@@ -94,9 +147,8 @@ record ClientRules(Identity client, List<Rule> rules) {
     private static String fill(String topic, String user, String client) {
         StringBuilder filled = new StringBuilder();
         for (int i = 0; i < topic.length(); i++) {
-            String rest = topic.substring(i);
-            if (rest.startsWith("%u") || rest.startsWith("%c")) {
-                filled.append(rest.charAt(1) == 'u' ? user : client);
+            if (topic.startsWith("%u", i) || topic.startsWith("%c", i)) {
+                filled.append(topic.charAt(i + 1) == 'u' ? user : client);
                 i++;
             } else {
                 filled.append(topic.charAt(i));

@@ -2,6 +2,7 @@ package io.rotamq.server.security;
 
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ final class PasswordAuthenticator implements Authenticator {
     private static final Result WRONG =
             new Result.Refused(
                     ReasonCode.BAD_USER_NAME_OR_PASSWORD, "unknown user name or wrong password");
+    private static final Result DELETED =
+            new Result.Refused(ReasonCode.NOT_AUTHORIZED, "the user no longer exists");
 
     private final @Nullable Users users;
     private final boolean acceptsAnonymous;
@@ -36,11 +39,32 @@ final class PasswordAuthenticator implements Authenticator {
     public Result authenticate(Connect connect, ConnectionInfo info) {
         String name = connect.username();
         if (users == null || name == null) {
-            boolean accepted = acceptsAnonymous || info.certificateSubject() != null;
-            return accepted ? Result.ACCEPTED : NO_STRANGERS;
+            return anonymous(info);
         }
         byte[] password = connect.password();
         boolean right = password != null && users.isVerified(name, password);
         return right ? Result.ACCEPTED : WRONG;
+    }
+
+    @Override
+    public Result reauthenticate(Identity client) {
+        String name = client.username();
+        if (users == null || name == null) {
+            // Whether a recovered session's client had a certificate is not recorded.
+            return client.hasConnection() ? anonymous(client.connection()) : Result.ACCEPTED;
+        }
+        return users.find(name) == null ? DELETED : Result.ACCEPTED;
+    }
+
+    @Override
+    public long credentialVersion(String username) {
+        Credential credential = users == null ? null : users.find(username);
+        return credential == null ? 0 : credential.version();
+    }
+
+    private Result anonymous(ConnectionInfo info) {
+        return acceptsAnonymous || info.certificateSubject() != null
+                ? Result.ACCEPTED
+                : NO_STRANGERS;
     }
 }

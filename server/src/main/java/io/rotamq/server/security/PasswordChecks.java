@@ -9,10 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Verifies passwords on threads of its own, one after the other and not many at once: whoever tries
- * passwords in masses takes processor time from others who log in, but not from the loops. Waiting
- * checks are bounded by the connections there can be; those of connections that are gone are
- * skipped.
+ * Verifies passwords off the event loops, on one thread per core. The queue is bounded by the
+ * number of connections; checks for connections that have gone are skipped.
  */
 final class PasswordChecks implements Preparation {
     private static final long IDLE_SECONDS = 10;
@@ -22,7 +20,7 @@ final class PasswordChecks implements Preparation {
 
     PasswordChecks(Users users) {
         this.users = users;
-        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int count = Runtime.getRuntime().availableProcessors();
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
                         count,

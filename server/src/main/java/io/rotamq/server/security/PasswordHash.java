@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What is kept of a password: {@code pbkdf2-sha512:iterations:salt:hash}, salt and hash in Base64.
  * To compute it takes a fraction of a second, on purpose.
  */
-record PasswordHash(int iterations, byte[] salt, byte[] hash) {
+record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredPassword {
     static final String SCHEME = "pbkdf2-sha512";
 
     /**
@@ -20,7 +20,7 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
      */
     static final int ITERATIONS = 100_000;
 
-    private static final int MOST_ITERATIONS = 10_000_000;
+    static final int MOST_ITERATIONS = 10_000_000;
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
 
@@ -52,11 +52,13 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
         }
     }
 
-    boolean matches(byte[] password) {
+    @Override
+    public boolean matches(byte[] password) {
         return MessageDigest.isEqual(hash, derive(password, salt, iterations));
     }
 
-    String text() {
+    @Override
+    public String text() {
         Base64.Encoder base64 = Base64.getEncoder();
         return String.join(
                 ":",

@@ -6,6 +6,7 @@ import io.rotamq.server.config.SecuritySettings;
 import io.rotamq.server.net.Preparation;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the configuration says about who may do what, in the form that the broker asks for.
@@ -21,12 +22,14 @@ public record Security(
      * @throws IOException when their file cannot be used; the message is for operators
      */
     public static Security of(SecuritySettings settings) throws IOException {
-        Authorizer authorizer = AccessRules.of(settings.acl());
         Path file = settings.usersFile();
-        Users users = file == null ? null : Users.open(file);
+        return of(settings, file == null ? null : Users.open(file));
+    }
+
+    static Security of(SecuritySettings settings, @Nullable Users users) {
         return new Security(
                 new PasswordAuthenticator(users, settings.acceptsAnonymous()),
-                authorizer,
+                AccessRules.of(settings.acl()),
                 users == null ? Preparation.NONE : new PasswordChecks(users));
     }
 }

@@ -1,56 +1,60 @@
 package io.rotamq.server.security;
 
+import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.SecureRandom;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users and their passwords. A password is judged in two steps, because a loop must not wait
- * for the first: {@link #verify} computes the slow hash, on a thread that may wait; {@link
- * #isVerified} then tells what is known, at once. What is remembered of a right password is a keyed
- * digest that means nothing outside this process, one for each user, so that a device that comes
- * back costs nothing.
- *
- * <p>Any thread. The file is looked at again when a password is verified.
+ * The users of a file, following its changes. A password is checked in two steps, because an event
+ * loop must not block: {@link #verify} computes the slow hash on another thread, then {@link
+ * #isVerified} answers at once. Thread-safe.
  */
 final class Users {
     private static final Logger LOG = LoggerFactory.getLogger(Users.class);
-    private static final long RELOAD_NANOS = 2_000_000_000L;
-    private static final String DIGEST = "HmacSHA256";
-
-    private final Path file;
-    private final SecretKeySpec key;
+    private static final long STALE_NANOS = 2_000_000_000L;
 
     /**
-     * Costs a stranger's password the same time as that of a user: names cannot be guessed by it.
+     * How long the file must stay unchanged before missing users count as deleted. Editors rewrite
+     * it in place, and a half-written file must not disconnect anyone.
      */
-    private final PasswordHash nobody = PasswordHash.of(new byte[] {0}, PasswordHash.ITERATIONS);
+    private static final long SETTLE_NANOS = 400_000_000L;
 
-    private volatile State state;
-    private volatile long lookedAt = System.nanoTime();
+    private final Path file;
+    private volatile Map<String, Credential> credentials;
+    private volatile long refreshedAt = System.nanoTime();
 
-    /** The users at one time, and which of their passwords were found to be right since. */
-    private record State(
-            FileTime modified,
-            Map<String, PasswordHash> hashes,
-            ConcurrentHashMap<String, byte[]> verified) {}
+    // Guarded by this.
+    private Stamp stamp;
+    private long loadedAt;
+    private @Nullable Map<String, Credential> unsettled;
+    private @Nullable String lastError;
+    private boolean changed;
 
-    private Users(Path file, State state) {
+    /** Size and inode reveal a replacement that keeps the modification time. */
+    private record Stamp(FileTime modified, long size, @Nullable Object inode) {
+        static Stamp of(Path file) throws IOException {
+            try {
+                BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+                return new Stamp(now.lastModifiedTime(), now.size(), now.fileKey());
+            } catch (IOException e) {
+                throw new IOException(file + ": cannot read the users: " + FileErrors.cause(e), e);
+            }
+        }
+    }
+
+    private Users(Path file, Map<String, Credential> previous) throws IOException {
         this.file = file;
-        this.state = state;
-        byte[] random = new byte[32];
-        new SecureRandom().nextBytes(random);
-        this.key = new SecretKeySpec(random, DIGEST);
+        this.stamp = Stamp.of(file); // before reading, to miss no change
+        this.credentials = load(file, previous);
     }
 
     /**
@@ -59,64 +63,97 @@ final class Users {
      * @throws IOException when it cannot be used; the message is for operators
      */
     static Users open(Path file) throws IOException {
-        return new Users(file, load(file));
+        return open(file, null);
     }
 
-    /** Takes as long as it is meant to take to judge a password. Not on a loop. */
+    /** Like {@link #open(Path)}, keeping the cached passwords of unchanged users. */
+    static Users open(Path file, @Nullable Users previous) throws IOException {
+        return new Users(file, previous == null ? Map.of() : previous.credentials);
+    }
+
+    /** Blocks for the time of a hash. */
     void verify(String name, byte[] password) {
         refresh();
-        State now = state;
-        if (isVerified(now, name, password)) {
-            return;
+        Map<String, Credential> now = credentials;
+        Credential credential = now.get(name);
+        if (credential != null) {
+            credential.verify(password);
+        } else if (!now.isEmpty()) {
+            // Takes as long as for a real user, so that timing reveals no names.
+            now.values().iterator().next().stored().matches(password);
         }
-        PasswordHash hash = now.hashes().get(name);
-        if (hash == null) {
-            nobody.matches(password);
-        } else if (hash.matches(password)) {
-            now.verified().put(name, digest(password));
-        }
-    }
-
-    /** Whether the file was looked at a moment ago. */
-    boolean isUpToDate() {
-        return System.nanoTime() - lookedAt < RELOAD_NANOS;
     }
 
     /** Whether {@link #verify} found this password to be right. */
     boolean isVerified(String name, byte[] password) {
-        return isVerified(state, name, password);
+        Credential credential = find(name);
+        return credential != null && credential.isVerified(password);
     }
 
-    private boolean isVerified(State now, String name, byte[] password) {
-        byte[] known = now.verified().get(name);
-        return known != null && MessageDigest.isEqual(known, digest(password));
+    @Nullable Credential find(String name) {
+        return credentials.get(name);
     }
 
-    private byte[] digest(byte[] password) {
-        try {
-            Mac mac = Mac.getInstance(DIGEST);
-            mac.init(key);
-            return mac.doFinal(password);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has it", e);
-        }
+    /** Whether the file was checked for changes a moment ago. */
+    boolean isUpToDate() {
+        return System.nanoTime() - refreshedAt < STALE_NANOS;
     }
 
-    /** A file that is wrong or gone changes nothing: better the users of before than none. */
+    /** Checks the file; true if a user was deleted or got a new password since the last poll. */
+    synchronized boolean poll() {
+        refresh();
+        boolean result = changed;
+        changed = false;
+        return result;
+    }
+
+    /** An invalid or missing file changes nothing. */
     private synchronized void refresh() {
-        lookedAt = System.nanoTime();
+        refreshedAt = System.nanoTime();
         try {
-            if (!Files.getLastModifiedTime(file).equals(state.modified())) {
-                state = load(file);
-                LOG.info("Read {} users from {}", state.hashes().size(), file);
+            Stamp now = Stamp.of(file);
+            if (!now.equals(stamp)) {
+                reload(now);
+            } else if (unsettled != null && refreshedAt - loadedAt >= SETTLE_NANOS) {
+                LOG.info("Read {} users from {}", unsettled.size(), file);
+                replace(unsettled);
+                unsettled = null;
             }
+            lastError = null;
         } catch (IOException e) {
-            LOG.warn("The users stay as they were: {}", e.getMessage());
+            if (!Objects.equals(e.getMessage(), lastError)) {
+                lastError = e.getMessage();
+                LOG.warn("The users stay as they were: {}", lastError);
+            }
         }
     }
 
-    private static State load(Path file) throws IOException {
-        FileTime modified = Files.getLastModifiedTime(file); // before reading, to miss no change
-        return new State(modified, UsersFile.read(file), new ConcurrentHashMap<>());
+    /** New users and passwords apply at once, deletions when the file has settled. */
+    private void reload(Stamp now) throws IOException {
+        Map<String, Credential> loaded = load(file, credentials);
+        Map<String, Credential> merged = new LinkedHashMap<>(credentials);
+        merged.putAll(loaded);
+        replace(merged);
+        unsettled = loaded;
+        stamp = now;
+        loadedAt = System.nanoTime();
+    }
+
+    private void replace(Map<String, Credential> next) {
+        changed |= !next.entrySet().containsAll(credentials.entrySet());
+        credentials = next;
+    }
+
+    private static Map<String, Credential> load(Path file, Map<String, Credential> previous)
+            throws IOException {
+        Map<String, Credential> loaded = new LinkedHashMap<>();
+        for (Map.Entry<String, StoredPassword> user : UsersFile.read(file).entrySet()) {
+            Credential known = previous.get(user.getKey());
+            if (known == null || !known.stored().text().equals(user.getValue().text())) {
+                known = new Credential(user.getValue());
+            }
+            loaded.put(user.getKey(), known);
+        }
+        return loaded;
     }
 }

@@ -1,21 +1,31 @@
 package io.rotamq.server.security;
 
+import io.rotamq.server.text.FileErrors;
+import io.rotamq.server.text.TextFile;
+import io.rotamq.server.text.Tokens;
 import java.io.IOException;
-import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A file of users: lines {@code name:hash}; empty ones and those that begin with # do not count.
- * The name is all that precedes the hash, so it can have colons.
+ * The users file: lines {@code name:hash} as {@code rotamq passwd} or {@code mosquitto_passwd}
+ * writes them, blank lines and # comments. The name is all that precedes the hash, so it can
+ * contain colons and spaces.
  */
 public final class UsersFile {
-    private static final int COLONS_IN_HASH = 3;
+    /** PBKDF2 iterations of a new hash, unless others are asked for. */
+    public static final int DEFAULT_ITERATIONS = PasswordHash.ITERATIONS;
+
+    public static final int MAX_ITERATIONS = PasswordHash.MOST_ITERATIONS;
+
+    private static final int MAX_MEBIBYTES = 256;
+
+    private record Entry(int index, String name, StoredPassword password) {}
 
     private UsersFile() {}
 
@@ -24,15 +34,10 @@ public final class UsersFile {
      *
      * @throws IOException when it cannot; the message names file, line and reason
      */
-    static Map<String, PasswordHash> read(Path file) throws IOException {
-        Map<String, PasswordHash> users = new LinkedHashMap<>();
-        int number = 0;
-        for (String line : lines(file)) {
-            number++;
-            if (!line.isBlank() && !line.startsWith("#")) {
-                add(file + ":" + number + ": ", line, users);
-            }
-        }
+    static Map<String, StoredPassword> read(Path file) throws IOException {
+        Map<String, StoredPassword> users = new LinkedHashMap<>();
+        List<String> lines = TextFile.read(file, MAX_MEBIBYTES).lines().toList();
+        parse(file, lines).forEach((name, entry) -> users.put(name, entry.password()));
         return users;
     }
 
@@ -45,73 +50,79 @@ public final class UsersFile {
         read(file);
     }
 
-    /**
-     * Adds a user or gives one another password; the file is made if there is none. It is replaced
-     * in one step: a broker that reads it meanwhile sees the old or the new one.
-     */
+    /** Sets a password at the default cost. */
     public static void set(Path file, String name, byte[] password) throws IOException {
-        if (name.isEmpty()
-                || name.startsWith("#")
-                || name.chars().anyMatch(Character::isISOControl)) {
+        set(file, name, password, DEFAULT_ITERATIONS);
+    }
+
+    /**
+     * Adds a user or changes a password, creating the file if needed. All other lines stay.
+     *
+     * @param iterations 1 to {@link #MAX_ITERATIONS}
+     */
+    public static void set(Path file, String name, byte[] password, int iterations)
+            throws IOException {
+        if (name.isEmpty() || isComment(name) || name.chars().anyMatch(Character::isISOControl)) {
             throw new IOException(
                     "a user name is not empty, does not begin with # and has no control"
                             + " characters");
         }
-        Map<String, PasswordHash> users = Files.exists(file) ? read(file) : new LinkedHashMap<>();
-        users.put(name, PasswordHash.of(password, PasswordHash.ITERATIONS));
-        write(file, users);
-    }
-
-    private static void write(Path file, Map<String, PasswordHash> users) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        Path written =
-                Files.createTempFile(
-                        directory,
-                        ".users",
-                        "",
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-        try {
-            Files.writeString(
-                    written,
-                    users.entrySet().stream()
-                            .map(user -> user.getKey() + ":" + user.getValue().text() + "\n")
-                            .collect(Collectors.joining()));
-            if (Files.exists(file)) { // who could read it before still can
-                Files.setPosixFilePermissions(written, Files.getPosixFilePermissions(file));
-            }
-            Files.move(
-                    written,
-                    file,
-                    StandardCopyOption.REPLACE_EXISTING,
-                    StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(written);
+        String line = name + ":" + PasswordHash.of(password, iterations).text();
+        String text = Files.exists(file) ? TextFile.read(file, MAX_MEBIBYTES) : "";
+        List<String> lines = new ArrayList<>(text.lines().toList());
+        Entry existing = parse(file, lines).get(name);
+        if (existing == null) {
+            lines.add(line);
+        } else {
+            lines.set(existing.index(), line);
         }
-    }
-
-    private static Iterable<String> lines(Path file) throws IOException {
+        String newline = text.contains("\r\n") ? "\r\n" : "\n";
         try {
-            return Files.readAllLines(file);
-        } catch (MalformedInputException e) {
-            throw new IOException(file + ": the file is not UTF-8 text", e);
+            SecretFile.write(file, String.join(newline, lines) + newline);
         } catch (IOException e) {
-            throw new IOException(file + ": cannot read the users: " + e.getMessage(), e);
+            throw new IOException(file + ": cannot write the users: " + FileErrors.cause(e), e);
         }
     }
 
-    private static void add(String where, String line, Map<String, PasswordHash> users)
-            throws IOException {
-        int end = line.length();
-        for (int i = 0; i <= COLONS_IN_HASH && end >= 0; i++) {
-            end = line.lastIndexOf(':', end - 1);
+    private static Map<String, Entry> parse(Path file, List<String> lines) throws IOException {
+        Map<String, Entry> users = new LinkedHashMap<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            if (Tokens.strip(line).isEmpty() || isComment(line)) {
+                continue;
+            }
+            String where = file + ":" + (i + 1) + ": ";
+            Entry entry = entry(i, line);
+            if (entry == null) {
+                throw new IOException(where + problem(line));
+            }
+            if (users.put(entry.name(), entry) != null) {
+                throw new IOException(where + "the user " + entry.name() + " is there twice");
+            }
         }
-        PasswordHash hash = end <= 0 ? null : PasswordHash.parse(line.substring(end + 1));
-        if (hash == null) {
-            throw new IOException(where + "not of the form name:hash, as rotamq passwd writes it");
+        return users;
+    }
+
+    private static boolean isComment(String line) {
+        return Tokens.strip(line).startsWith("#");
+    }
+
+    private static @Nullable Entry entry(int index, String line) {
+        int colon =
+                Math.max(line.lastIndexOf(":" + PasswordHash.SCHEME + ":"), line.lastIndexOf(":$"));
+        if (colon <= 0) {
+            return null;
         }
-        if (users.put(line.substring(0, end), hash) != null) {
-            throw new IOException(where + "the user " + line.substring(0, end) + " is there twice");
-        }
+        String hash = Tokens.strip(line.substring(colon + 1));
+        StoredPassword password =
+                hash.startsWith("$") ? MosquittoHash.parse(hash) : PasswordHash.parse(hash);
+        return password == null ? null : new Entry(index, line.substring(0, colon), password);
+    }
+
+    private static String problem(String line) {
+        return line.contains(":$")
+                ? "the hash is damaged, or is none of mosquitto_passwd's $6$, $7$ and $argon2id$"
+                        + " (up to 64 MiB); set the password again with rotamq passwd"
+                : "not of the form name:hash, as rotamq passwd writes it";
     }
 }

@@ -1,9 +1,7 @@
-package io.rotamq.server.security;
+package io.rotamq.mqtt.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.rotamq.server.security;
+package io.rotamq.mqtt.topic;
 
 import java.util.List;
 
@@ -8,17 +8,17 @@ import java.util.List;
  *
  * @param levels the levels of the filter
  */
-record TopicPattern(List<String> levels) {
+public record TopicPattern(List<String> levels) {
     private static final String ONE = "+";
     private static final String REST = "#";
 
-    static TopicPattern of(String filter) {
+    public static TopicPattern of(String filter) {
         String shortest = filter.equals("+/#") ? REST : filter; // which match the same topics
         return new TopicPattern(List.of(shortest.split("/", -1)));
     }
 
     /** Whether every topic that the other matches is matched by this one, too. */
-    boolean covers(TopicPattern other) {
+    public boolean covers(TopicPattern other) {
         if (hidesDollar(other)) {
             return false;
         }
@@ -39,7 +39,7 @@ record TopicPattern(List<String> levels) {
     }
 
     /** Whether there can be a topic that both match. */
-    boolean overlaps(TopicPattern other) {
+    public boolean overlaps(TopicPattern other) {
         if (hidesDollar(other) || other.hidesDollar(this)) {
             return false;
         }

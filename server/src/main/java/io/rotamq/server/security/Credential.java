@@ -1,0 +1,62 @@
+package io.rotamq.server.security;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One user's password hash, with a cache that lets a reconnect skip the slow hash. The cache holds
+ * a keyed digest of the verified password, which means nothing outside this process. Thread-safe.
+ */
+final class Credential {
+    private static final String DIGEST = "HmacSHA256";
+    private static final SecretKeySpec KEY = randomKey();
+
+    private final StoredPassword stored;
+    private volatile byte @Nullable [] verified;
+
+    Credential(StoredPassword stored) {
+        this.stored = stored;
+    }
+
+    StoredPassword stored() {
+        return stored;
+    }
+
+    /** Changes whenever the password is set, because the salt does. */
+    long version() {
+        return ByteBuffer.wrap(stored.hash()).getLong();
+    }
+
+    /** Slow unless the password is cached. */
+    void verify(byte[] password) {
+        if (!isVerified(password) && stored.matches(password)) {
+            verified = digest(password);
+        }
+    }
+
+    boolean isVerified(byte[] password) {
+        byte[] known = verified;
+        return known != null && MessageDigest.isEqual(known, digest(password));
+    }
+
+    private static byte[] digest(byte[] password) {
+        try {
+            Mac mac = Mac.getInstance(DIGEST);
+            mac.init(KEY);
+            return mac.doFinal(password);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK provides " + DIGEST, e);
+        }
+    }
+
+    private static SecretKeySpec randomKey() {
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        return new SecretKeySpec(random, DIGEST);
+    }
+}

@@ -1,0 +1,127 @@
+package io.rotamq.server.security;
+
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.SecuritySettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The users and ACL of a running broker, which a reload replaces together. Thread-safe. */
+public final class ReloadableSecurity implements Authenticator, Authorizer, AutoCloseable {
+    private static final long POLL_MILLIS = 500;
+
+    private final ScheduledExecutorService watcher =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("rotamq-users-file").daemon().factory());
+    private volatile Snapshot current;
+    private volatile Runnable onChange = () -> {};
+
+    private record Snapshot(@Nullable Users users, Security security) {
+        static Snapshot load(SecuritySettings settings, @Nullable Users previous)
+                throws IOException {
+            Path file = settings.usersFile();
+            Users users = file == null ? null : Users.open(file, previous);
+            return new Snapshot(users, Security.of(settings, users));
+        }
+    }
+
+    private ReloadableSecurity(Snapshot first) {
+        current = first;
+    }
+
+    /**
+     * Reads the users, if there are any.
+     *
+     * @throws IOException when their file cannot be used; the message is for operators
+     */
+    public static ReloadableSecurity open(SecuritySettings settings) throws IOException {
+        return new ReloadableSecurity(Snapshot.load(settings, null));
+    }
+
+    /** A view that always answers from the current users and rules. */
+    public Security security() {
+        return new Security(
+                this,
+                this,
+                (connect, wanted, then) ->
+                        current.security().preparation().begin(connect, wanted, then));
+    }
+
+    /** Starts polling the users file. The listener runs whenever access may have been revoked. */
+    public void watch(Runnable listener) {
+        onChange = listener;
+        var _ =
+                watcher.scheduleWithFixedDelay(
+                        this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Validates new settings without changing anything.
+     *
+     * @return applies them; cannot fail
+     * @throws IOException when the users file cannot be used; the message is for operators
+     */
+    public Runnable prepareReload(SecuritySettings settings) throws IOException {
+        Snapshot next = Snapshot.load(settings, current.users());
+        return () -> {
+            current = next;
+            onChange.run();
+        };
+    }
+
+    private void poll() {
+        Users users = current.users();
+        if (users != null && users.poll()) {
+            onChange.run();
+        }
+    }
+
+    @Override
+    public void close() {
+        watcher.close();
+    }
+
+    @Override
+    public Result authenticate(Connect connect, ConnectionInfo info) {
+        return current.security().authenticator().authenticate(connect, info);
+    }
+
+    @Override
+    public Result reauthenticate(Identity client) {
+        return current.security().authenticator().reauthenticate(client);
+    }
+
+    @Override
+    public long credentialVersion(String username) {
+        return current.security().authenticator().credentialVersion(username);
+    }
+
+    @Override
+    public Decision publish(Identity client, TopicName topic) {
+        return current.security().authorizer().publish(client, topic);
+    }
+
+    @Override
+    public Decision subscribe(Identity client, TopicFilter filter) {
+        return current.security().authorizer().subscribe(client, filter);
+    }
+
+    @Override
+    public Decision join(Identity client, String shareName, TopicFilter filter) {
+        return current.security().authorizer().join(client, shareName, filter);
+    }
+
+    @Override
+    public boolean allowsEverything() {
+        return current.security().authorizer().allowsEverything();
+    }
+}
