@@ -103,7 +103,7 @@ class WebSocketTest {
     }
 
     private static void onlyMqttIsSelected() throws IOException {
-        for (String offer : new String[] {null, "foo", "mqttv3.1"}) {
+        for (String offer : new String[] {null, "foo", "mqttv5"}) {
             try (WebSocketClient client =
                     WebSocketClient.connect(broker.webSocketPort(), PATH, offer)) {
                 assertThat(client.response()).startsWith("HTTP/1.1 400");

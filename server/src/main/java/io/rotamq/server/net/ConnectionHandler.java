@@ -6,14 +6,20 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.core.Client;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ReasonCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +45,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     /** Something is found out about the CONNECT, elsewhere. */
     private static final int PREPARING = 16;
 
+    /** How long a peer that half-closed after its CONNECT may wait for the password check. */
+    private static final long HALF_CLOSED_GRACE_MILLIS = 1_000;
+
+    private static final EventType TLS_FAILED = EventType.warning("tls_handshake_failed");
+
+    /** Pipeline event: a layer below MQTT rejects the peer. */
+    record Rejection(EventType type, String reason) {}
+
     private final Channel channel;
     private final Outbound outbound;
     private final MqttConnection connection;
@@ -52,6 +66,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
 
     /** Whether what there is to find out about the CONNECT was asked for. */
     private boolean prepared;
+
+    /** Volatile, because a timer of the first loop reads it after the connection has moved. */
+    private volatile boolean preparing;
 
     /** Since when much of a cut packet is held, as {@link HeldBytes} counts; 0: it is not. */
     private long holdsSince;
@@ -174,6 +191,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
                                 channel::isActive,
                                 () -> loop.executor().execute(this::endPreparation));
         if (begun) {
+            preparing = true;
             pause(PREPARING);
         }
         return begun;
@@ -181,6 +199,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
 
     /** The core gets the CONNECT now, from the bytes that waited. */
     private void endPreparation() {
+        preparing = false;
         pauses &= ~PREPARING;
         if (!closing) {
             inbound.rewind(loop.topics());
@@ -237,7 +256,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     /** Tells the channel, once whatever came in has been dealt with: this can be a system call. */
     private void applyPauses() {
         boolean reading = pauses == 0;
-        if (!closing && channel.config().isAutoRead() != reading) {
+        // Resuming reads after the end of input would close the channel with its replies unsent.
+        if (!closing && !inputEnded && channel.config().isAutoRead() != reading) {
             channel.config().setAutoRead(reading);
         }
         if (inputEnded && accepts()) {
@@ -251,8 +271,23 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
      */
     private void endOfInput() {
         inputEnded = true;
+        if (preparing && !inbound.hasBytesAfterConnect()) {
+            var _ =
+                    loop.executor()
+                            .schedule(
+                                    this::abandonPreparation,
+                                    HALF_CLOSED_GRACE_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+        }
         if (!decoding) {
             applyPauses();
+        }
+    }
+
+    /** A client that gave up looks half-closed; closing it spares the queued password hash. */
+    private void abandonPreparation() {
+        if (preparing) {
+            broken();
         }
     }
 
@@ -263,7 +298,35 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
         } else if (event instanceof SslHandshakeCompletionEvent handshake
                 && !handshake.isSuccess()) {
             loop.counters().failedHandshakes.increment();
+            if (!(handshake.cause() instanceof ClosedChannelException)) { // a TCP health probe
+                // Netty would dump the plaintext, which may be a CONNECT with a password.
+                log(
+                        TLS_FAILED,
+                        handshake.cause() instanceof NotSslRecordException
+                                ? "the client does not use TLS"
+                                : handshake.cause().getMessage());
+            }
+        } else if (event instanceof Rejection(var type, var reason)) {
+            log(type, reason);
         }
+    }
+
+    private void log(EventType type, @Nullable String reason) {
+        loop.shard().meter().event(type, new Identity("", null, connection.info()), reason);
+    }
+
+    /** A reply cannot be encoded for the client, which would wait for it for ever. */
+    void unsendable(Packet reply) {
+        String name = reply.getClass().getSimpleName().toUpperCase(Locale.ROOT);
+        // Later, because the core is calling and is not re-entrant.
+        loop.executor()
+                .execute(
+                        () ->
+                                refuse(
+                                        MqttException.tooLarge(
+                                                name
+                                                        + " exceeds the client's Maximum Packet"
+                                                        + " Size")));
     }
 
     @Override

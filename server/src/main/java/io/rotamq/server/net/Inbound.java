@@ -97,6 +97,11 @@ final class Inbound {
 
     /** How many bytes are needed until the decoder can say more; at least 1. */
     private static int missing(ByteBuf cut) {
+        return Math.max(1, shortfall(cut));
+    }
+
+    /** Bytes that the first packet lacks; negative if more follow it. */
+    private static int shortfall(ByteBuf cut) {
         int start = cut.readerIndex();
         int there = cut.readableBytes();
         int length = 0;
@@ -107,7 +112,7 @@ final class Inbound {
             int digit = cut.getByte(start + i);
             length |= (digit & 0x7F) << 7 * (i - 1);
             if (digit >= 0) {
-                return Math.max(1, 1 + i + length - there);
+                return 1 + i + length - there;
             }
         }
         return 1;
@@ -136,6 +141,12 @@ final class Inbound {
             waiting.release();
             account();
         }
+    }
+
+    /** Whether anything has arrived after the CONNECT that is held back. */
+    boolean hasBytesAfterConnect() {
+        ByteBuf waiting = held;
+        return waiting != null && shortfall(waiting) < 0;
     }
 
     /** Begins again with the CONNECT, which was held back. */

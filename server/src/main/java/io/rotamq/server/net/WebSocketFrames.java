@@ -5,6 +5,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.rotamq.core.port.EventType;
 
 /**
  * A WebSocket as a stream of bytes, after the upgrade (RFC 6455, section 5). Incoming payloads are
@@ -32,6 +33,8 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private static final int NORMAL_CLOSURE = 1000;
     private static final int PROTOCOL_ERROR = 1002;
     private static final int UNSUPPORTED_DATA = 1003;
+
+    private static final EventType REFUSED = EventType.warning("websocket_frame_refused");
 
     private final TransportCounters counters;
     private final byte[] header = new byte[LONGEST_HEADER];
@@ -104,6 +107,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         int broken = check();
         if (broken != OK) {
             counters.brokenFrames.increment();
+            String reason =
+                    broken == UNSUPPORTED_DATA ? "MQTT needs binary frames" : "malformed frame";
+            context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
             end(context, broken);
             return;
         }

@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.rotamq.core.port.EventType;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -35,6 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest> {
     static final String SUBPROTOCOL = "mqtt";
+
+    /** Offered by MQTT 3.1 clients, such as older Paho versions. */
+    private static final String LEGACY_SUBPROTOCOL = "mqttv3.1";
+
+    private static final EventType REFUSED = EventType.warning("websocket_upgrade_refused");
 
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final String VERSION = "13";
@@ -73,10 +79,12 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
             refuse(context, HttpResponseStatus.BAD_REQUEST, "this is for WebSocket only");
         } else if (!headers.contains(SEC_WEBSOCKET_VERSION, VERSION, true)) {
             refuse(context, HttpResponseStatus.UPGRADE_REQUIRED, "WebSocket version must be 13");
-        } else if (!headers.containsValue(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL, false)) {
-            refuse(context, HttpResponseStatus.BAD_REQUEST, "the subprotocol must be mqtt");
+        } else if (headers.containsValue(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL, false)) {
+            accept(context, headers.get(SEC_WEBSOCKET_KEY), SUBPROTOCOL);
+        } else if (headers.containsValue(SEC_WEBSOCKET_PROTOCOL, LEGACY_SUBPROTOCOL, false)) {
+            accept(context, headers.get(SEC_WEBSOCKET_KEY), LEGACY_SUBPROTOCOL);
         } else {
-            accept(context, headers.get(SEC_WEBSOCKET_KEY));
+            refuse(context, HttpResponseStatus.BAD_REQUEST, "the subprotocol must be mqtt");
         }
     }
 
@@ -96,7 +104,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
         }
     }
 
-    private void accept(ChannelHandlerContext context, String key) {
+    private void accept(ChannelHandlerContext context, String key, String subprotocol) {
         FullHttpResponse response =
                 new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS);
@@ -104,7 +112,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
                 .set(UPGRADE, "websocket")
                 .set(CONNECTION, "upgrade")
                 .set(SEC_WEBSOCKET_ACCEPT, answer(key))
-                .set(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL);
+                .set(SEC_WEBSOCKET_PROTOCOL, subprotocol);
         context.writeAndFlush(response, context.voidPromise());
         // Frames that came with the request leave the codec after this, and meet their decoder.
         ChannelPipeline pipeline = context.pipeline();
@@ -115,6 +123,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String reason) {
         counters.refusedUpgrades.increment();
+        context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
         byte[] text = (reason + '\n').getBytes(StandardCharsets.UTF_8);
         FullHttpResponse response =
                 new DefaultFullHttpResponse(

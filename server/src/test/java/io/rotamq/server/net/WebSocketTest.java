@@ -117,7 +117,7 @@ class WebSocketTest {
     @ParameterizedTest
     @CsvSource({
         "GET, /mqtt, '', 400",
-        "GET, /mqtt, mqttv3.1, 400",
+        "GET, /mqtt, stomp, 400",
         "GET, /mqtt, MQTT, 400",
         "POST, /mqtt, mqtt, 400",
         "GET, /, mqtt, 404",
