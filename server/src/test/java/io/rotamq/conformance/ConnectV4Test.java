@@ -65,7 +65,7 @@ class ConnectV4Test {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 6, 0x84})
+    @ValueSource(ints = {2, 3, 6, 0x82})
     @Tag("MQTT-3.1.2-2")
     @Tag("MQTT-3.2.2-5")
     void anUnknownProtocolLevelIsRefused(int level) {

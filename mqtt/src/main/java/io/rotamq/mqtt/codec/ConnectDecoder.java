@@ -23,10 +23,15 @@ final class ConnectDecoder {
     private static final int PASSWORD = 0x40;
     private static final int USER_NAME = 0x80;
 
+    private static final int BRIDGE_LEVEL = 0x80;
+
+    /** What protocol name and level announce. */
+    record Protocol(ProtocolVersion version, boolean bridge) {}
+
     private ConnectDecoder() {}
 
     /** Reads protocol name and level, which come first so that everything behind may differ. */
-    static ProtocolVersion version(Frame frame) throws MqttException {
+    static Protocol protocol(Frame frame) throws MqttException {
         byte[] name = frame.binary();
         boolean old = Arrays.equals(name, NAME_OF_3_1);
         if (!old && !Arrays.equals(name, NAME)) {
@@ -34,8 +39,10 @@ final class ConnectDecoder {
         }
         int level = frame.unsignedByte();
         for (ProtocolVersion version : ProtocolVersion.values()) {
-            if (version.level() == level && (version == ProtocolVersion.MQTT_3_1) == old) {
-                return version;
+            boolean bridge = !version.isV5() && level == (version.level() | BRIDGE_LEVEL);
+            if ((bridge || version.level() == level)
+                    && (version == ProtocolVersion.MQTT_3_1) == old) {
+                return new Protocol(version, bridge);
             }
         }
         throw UnsupportedVersionException.ofLevel(level);
@@ -61,7 +68,8 @@ final class ConnectDecoder {
     }
 
     private static void checkFlags(ProtocolVersion version, int flags) throws MqttException {
-        if ((flags & RESERVED) != 0) {
+        // MQTT 3.1 calls the bit unused and prescribes no value.
+        if ((flags & RESERVED) != 0 && version != ProtocolVersion.MQTT_3_1) {
             throw MqttException.malformed("reserved connect flag"); // [MQTT-3.1.2-3]
         }
         if ((flags & WILL) == 0 && (flags & (WILL_QOS | WILL_RETAIN)) != 0) {

@@ -27,6 +27,7 @@ public final class PacketDecoder {
     private final PublishDecoder publishes;
     private @Nullable ProtocolVersion version;
     private boolean connected;
+    private boolean bridge;
     private boolean authenticates;
 
     /**
@@ -80,21 +81,29 @@ public final class PacketDecoder {
                 : decode(established, first, in, body, length);
     }
 
+    /** Whether the CONNECT had protocol level 0x83 or 0x84, as a Mosquitto bridge sends. */
+    public boolean isBridge() {
+        return bridge;
+    }
+
     /** The connection is gone: nothing is kept for it any more. */
     public void close() {
         publishes.close();
     }
 
     private void checkSize(int size) throws MqttException {
-        if (size > (connected ? limits.maximumPacketSize() : limits.maximumConnectSize())) {
-            throw MqttException.tooLarge("packet is larger than allowed"); // [MQTT-3.2.2-15]
+        int limit = connected ? limits.maximumPacketSize() : limits.maximumConnectSize();
+        if (size > limit) { // [MQTT-3.2.2-15]
+            throw MqttException.tooLarge(
+                    "packet is larger than allowed: " + size + " bytes, the limit is " + limit);
         }
     }
 
     private Connect connect(Frame frame) throws MqttException {
-        ProtocolVersion named = ConnectDecoder.version(frame);
-        version = named;
-        Connect connect = connect(named, frame);
+        ConnectDecoder.Protocol named = ConnectDecoder.protocol(frame);
+        version = named.version();
+        bridge = named.bridge();
+        Connect connect = connect(named.version(), frame);
         authenticates = connect.properties().authenticationMethod() != null;
         connected = true;
         return connect;

@@ -94,6 +94,11 @@ public final class TopicName implements Comparable<TopicName> {
         return utf8[0] == '$';
     }
 
+    /** See {@link ControlCharacters}. */
+    public boolean hasControlCharacters() {
+        return ControlCharacters.occurIn(utf8, 0, utf8.length);
+    }
+
     /** Whether these bytes of the buffer are this name. */
     boolean hasBytes(ByteBuf in, int index, int length) {
         if (length != utf8.length) {

@@ -424,9 +424,9 @@ class ConnectDecoderTest {
         "MQTT, 127, MQTT_5",
         "MQTT, 3, MQTT_3_1_1",
         "MQTT, 0, MQTT_3_1_1",
-        "MQTT, 132, MQTT_3_1_1",
+        "MQTT, 131, MQTT_3_1_1",
         "MQIsdp, 4, MQTT_3_1_1",
-        "MQIsdp, 131, MQTT_3_1_1"
+        "MQIsdp, 132, MQTT_3_1_1"
     })
     void namesTheVersionInWhichAnUnknownLevelIsAnswered(
             String name, int level, ProtocolVersion answer) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxKeepAlive in seconds; 0: no limit
  * @param responseInformation empty: none is given; {@code %c} stands for the client identifier
  * @param clientIdPattern what a client identifier must match as a whole; null: anything
+ * @param receiveMaximumOverrun what happens to an MQTT 5 client that exceeds the Receive Maximum
+ * @param controlCharacters whether topics and names may contain control characters
  */
 public record ProtocolSettings(
         int maxQos,
@@ -28,8 +30,22 @@ public record ProtocolSettings(
         int serverKeepAlive,
         int maxKeepAlive,
         String responseInformation,
-        @Nullable Pattern clientIdPattern) {
+        @Nullable Pattern clientIdPattern,
+        ReceiveMaximumOverrun receiveMaximumOverrun,
+        ControlCharacters controlCharacters) {
     private static final int MOST = 65_535;
+
+    /** Values of {@code mqtt.receive-maximum-overrun}. */
+    public enum ReceiveMaximumOverrun {
+        DISCONNECT,
+        SLOW
+    }
+
+    /** Values of {@code mqtt.control-characters}. */
+    public enum ControlCharacters {
+        ALLOW,
+        REFUSE
+    }
 
     static final Setting<Integer> MAX_QOS =
             Setting.of(
@@ -64,6 +80,14 @@ public record ProtocolSettings(
                     "How many QoS 1 and 2 publishes of one client may be unacknowledged. A client"
                         + " that sends more is disconnected (0x93); MQTT 3 clients, which cannot be"
                         + " told, are left unread.");
+    static final Setting<ReceiveMaximumOverrun> RECEIVE_MAXIMUM_OVERRUN =
+            Setting.of(
+                    "mqtt.receive-maximum-overrun",
+                    Kinds.choice(ReceiveMaximumOverrun.class),
+                    "disconnect",
+                    "What happens to an MQTT 5 client that ignores `mqtt.receive-maximum`, as"
+                            + " MQTT.js does. `disconnect`: 0x93, as the standard says. `slow`: its"
+                            + " publishes are accepted, and it is slowed like an MQTT 3 client.");
     static final Setting<Integer> TOPIC_ALIAS_MAXIMUM =
             Setting.of(
                     "mqtt.topic-alias-maximum",
@@ -79,14 +103,14 @@ public record ProtocolSettings(
     static final Setting<Integer> SERVER_KEEP_ALIVE =
             Setting.of(
                     "mqtt.server-keep-alive",
-                    Quantities.whole(0, MOST),
+                    Quantities.seconds(0, MOST),
                     "0",
                     "In seconds: the keep alive of every MQTT 5 client, whatever it asks for. 0:"
                             + " the client's own.");
     static final Setting<Integer> MAX_KEEP_ALIVE =
             Setting.of(
                     "mqtt.max-keep-alive",
-                    Quantities.whole(0, MOST),
+                    Quantities.seconds(0, MOST),
                     "0",
                     "In seconds: MQTT 5 clients that ask for more, or for none, get this. 0: no"
                             + " limit.");
@@ -105,6 +129,15 @@ public record ProtocolSettings(
                     "",
                     "What the client identifier must match as a whole; others are refused (0x85)."
                             + " Empty: anything.");
+    static final Setting<ControlCharacters> CONTROL_CHARACTERS =
+            Setting.of(
+                    "mqtt.control-characters",
+                    Kinds.choice(ControlCharacters.class),
+                    "allow",
+                    "Whether topics, filters, client identifiers, user names and message properties"
+                            + " may contain control characters or Unicode non-characters. Some"
+                            + " clients disconnect when they receive one (MQTT 5 §5.4.9). `allow`"
+                            + " logs the publisher of such a topic; `refuse` rejects the request.");
 
     static final Section SECTION =
             new Section(
@@ -116,12 +149,14 @@ public record ProtocolSettings(
                             WILDCARD_SUBSCRIPTION_AVAILABLE,
                             SUBSCRIPTION_IDENTIFIERS_AVAILABLE,
                             RECEIVE_MAXIMUM,
+                            RECEIVE_MAXIMUM_OVERRUN,
                             TOPIC_ALIAS_MAXIMUM,
                             TOPIC_ALIAS_MAXIMUM_OUTBOUND,
                             SERVER_KEEP_ALIVE,
                             MAX_KEEP_ALIVE,
                             RESPONSE_INFORMATION,
-                            CLIENT_ID_PATTERN));
+                            CLIENT_ID_PATTERN,
+                            CONTROL_CHARACTERS));
 
     static ProtocolSettings of(Values values) {
         return new ProtocolSettings(
@@ -135,6 +170,8 @@ public record ProtocolSettings(
                 values.get(SERVER_KEEP_ALIVE),
                 values.get(MAX_KEEP_ALIVE),
                 values.get(RESPONSE_INFORMATION),
-                values.get(CLIENT_ID_PATTERN).orElse(null));
+                values.get(CLIENT_ID_PATTERN).orElse(null),
+                values.get(RECEIVE_MAXIMUM_OVERRUN),
+                values.get(CONTROL_CHARACTERS));
     }
 }

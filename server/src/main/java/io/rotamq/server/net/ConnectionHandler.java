@@ -227,6 +227,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
         closing = true;
     }
 
+    boolean isBridge() {
+        return inbound.isBridge();
+    }
+
     boolean hasInputEnded() {
         return inputEnded;
     }

@@ -67,6 +67,10 @@ final class Inbound {
         }
     }
 
+    boolean isBridge() {
+        return decoder.isBridge();
+    }
+
     /** Whether it holds so much that it counts. */
     boolean isHolding() {
         return charged > 0;
