@@ -64,4 +64,9 @@ public interface Connection {
 
     /** Where the peer comes from. */
     ConnectionInfo info();
+
+    /** Whether an MQTT 3 peer is a bridge, which implies No Local and Retain As Published. */
+    default boolean isBridge() {
+        return false;
+    }
 }

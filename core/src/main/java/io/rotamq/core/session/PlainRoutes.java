@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,7 @@ public final class PlainRoutes {
     /** Delivers a message to every session that has a matching plain subscription. */
     public void deliver(Message message) {
         for (Target target : resolve(message.topic())) {
-            boolean ownMessage =
-                    target.grant().noLocal()
-                            && target.session().clientId().equals(message.publisher().clientId());
-            Grant grant = ownMessage ? target.own() : target.grant();
+            Grant grant = target.grantFor(message);
             if (grant != null) {
                 target.session().deliver(message, grant);
             }
@@ -79,6 +77,14 @@ public final class PlainRoutes {
         if (after != null && after.size() == 1) {
             routes.addShard(filter, shard);
         }
+    }
+
+    List<Grant> grants(Session session, Message message) {
+        return Arrays.stream(resolve(message.topic()))
+                .filter(target -> target.session() == session)
+                .map(target -> target.grantFor(message))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     void remove(Subscription subscription) {

@@ -294,6 +294,11 @@ public final class Session implements Recipient, LogSubject {
         }
     }
 
+    /** The grants under which its plain subscriptions deliver a message now: one per copy. */
+    public List<Grant> plainGrants(Message message) {
+        return subscriptions.plainGrants(message);
+    }
+
     /** It has left: groups keep nothing for it any more. */
     void keepsNoTurn() {
         persistent = false;

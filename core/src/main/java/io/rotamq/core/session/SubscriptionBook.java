@@ -7,9 +7,11 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -150,5 +152,9 @@ final class SubscriptionBook {
             // What waited for this member alone need not wait any more.
             port.wantsWork(member.group());
         }
+    }
+
+    List<Grant> plainGrants(Message message) {
+        return plain.grants(session, message);
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,4 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param own the grant of a message that the client published itself: without its No Local
  *     subscriptions; null if that leaves none
  */
-record Target(Session session, Grant grant, @Nullable Grant own) {}
+record Target(Session session, Grant grant, @Nullable Grant own) {
+    /** Null if No Local excludes the message. */
+    @Nullable Grant grantFor(Message message) {
+        return grant.noLocal() && session.clientId().equals(message.publisher().clientId())
+                ? own
+                : grant;
+    }
+}

@@ -90,7 +90,9 @@ final class MqttConnection implements Connection {
         try {
             out = room();
             start = out.writerIndex();
-            encoder().encode(packet, out);
+            if (!encoder().encode(packet, out)) {
+                handler.unsendable(packet);
+            }
         } catch (RuntimeException | OutOfMemoryError failure) {
             undo(out, start, "encoding a packet", failure);
         }
@@ -272,6 +274,11 @@ final class MqttConnection implements Connection {
                         ? text(address)
                         : "unknown";
         return new ConnectionInfo(listener, remote, certificateSubject());
+    }
+
+    @Override
+    public boolean isBridge() {
+        return handler.isBridge();
     }
 
     private static String text(InetSocketAddress address) {
