@@ -4,12 +4,10 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.Crossing;
 import io.rotamq.core.cluster.LocalNode;
-import io.rotamq.core.cluster.RetainedTopics;
 import io.rotamq.core.durable.Numbers;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.link.Identities;
-import io.rotamq.core.owner.ClientIds;
-import io.rotamq.core.owner.Owners;
+import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -21,20 +19,25 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.publish.SysTopics;
+import io.rotamq.core.recovery.BacklogRecovery;
+import io.rotamq.core.recovery.Recovery;
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.retained.RetainedVersions;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +56,14 @@ public final class Node {
     private final RetainedStore retained;
     private final MemoryBudget memory;
     private final MemoryBudget sessionMemory;
-    private final ConcurrentMap<String, Integer> directory = new ConcurrentHashMap<>();
-    private final ClientIds clientIds;
+    private final SessionDirectory directory;
     private final Numbers numbers = new Numbers();
     private final AtomicLong durableShards = new AtomicLong();
-    private long arrivalOffset;
+
     private final @Nullable Cluster cluster;
-    private final Orphans orphans = new Orphans(this);
-    private final @Nullable Owners owners;
+    private final BacklogRecovery backlogRecovery;
+    private final SysTopics sysTopics;
+    private final @Nullable MigrationRouter migration;
     private final @Nullable Rulebook rulebook;
     private final Shard[] shards;
     private final Submissions submissions;
@@ -85,7 +88,7 @@ public final class Node {
         this.retained = new RetainedStore(settings.limits(), seed, versions);
         this.memory = new MemoryBudget(settings.limits().memory());
         this.sessionMemory = new MemoryBudget(settings.sessions().memory());
-        this.clientIds = new ClientIds(seed);
+        this.directory = new SessionDirectory(seed);
         this.cluster = others == null ? null : new Cluster(others, new Side());
         if (cluster != null) {
             routes.announceTo(cluster.announcer());
@@ -95,7 +98,18 @@ public final class Node {
             shards[i] = new Shard(this, i, seed);
         }
         this.submissions = new Submissions(this);
-        this.owners = cluster == null || others == null ? null : owners(cluster, others);
+        this.backlogRecovery =
+                new BacklogRecovery(shards[0].loop(), routes, memory, new Mailboxes(), cluster);
+        this.sysTopics =
+                new SysTopics(
+                        shards[0].pipeline(), this::statistics, settings.limits().sysInterval());
+        this.migration =
+                cluster == null
+                        ? null
+                        : new MigrationRouter(
+                                cluster,
+                                directory,
+                                Arrays.stream(shards).map(Shard::migrationParticipant).toList());
         this.rulebook = cluster == null || others == null ? null : rulebook(cluster, others);
     }
 
@@ -103,19 +117,6 @@ public final class Node {
         Rulebook agreed = new Rulebook(others.node(), others.registry());
         joined.ruleFacts(agreed);
         return agreed;
-    }
-
-    /** Sessions are owned by one node of the cluster, and move. */
-    private Owners owners(Cluster joined, ClusterPorts others) {
-        Owners known = new Owners(others.node(), others.incarnation(), others.registry());
-        RelocationDesk desk = new RelocationDesk(this, joined, known);
-        joined.ownerFacts(known);
-        joined.sessionFrames(desk);
-        known.listen(desk);
-        for (Shard shard : shards) {
-            shard.joins(desk);
-        }
-        return known;
     }
 
     /**
@@ -130,22 +131,8 @@ public final class Node {
         if (store == null) {
             return;
         }
-        Recovery recovery = new Recovery(this, store, ports.clock(), progress);
-        List<Residence> restored = recovery.run();
-        store.write(recovery.mended().essential(), Mended.INSTANCE);
-        // Before those of later connections of the same clients.
-        recovery.publishWills();
-        for (Residence residence : restored) {
-            Shard home = shards[residence.session.shard()];
-            if (residence.custody() == Custody.OFFERED) {
-                residence.session.relocation().wasOffered();
-                // It rests until the registry has said whether another node took it.
-                continue;
-            }
-            Runnable lost = residence.session.lost();
-            home.execute(() -> home.residences().resume(residence, lost));
-        }
-        recovery.fillBacklogs();
+        List<Recovery.Target> targets = Arrays.stream(shards).map(Shard::recoveryTarget).toList();
+        new Recovery(store, numbers, routes, retained, backlogRecovery, targets).run(progress);
     }
 
     /**
@@ -166,10 +153,10 @@ public final class Node {
     }
 
     /** Of each series of messages, the last that this node has had for its plain subscribers. */
-    List<Long> horizon() {
+    List<Long> highWaterMarks() {
         List<Long> latest = new ArrayList<>();
         for (Shard shard : shards) {
-            shard.publishing().forEachLatest(latest::add);
+            shard.sequence().forEachLatest(latest::add);
         }
         if (cluster != null) {
             cluster.forEachLatest(latest::add);
@@ -179,7 +166,7 @@ public final class Node {
 
     /** Sessions of which it knows on which node they are. */
     public int knownOwners() {
-        return owners == null ? 0 : owners.size();
+        return migration == null ? 0 : migration.knownOwners();
     }
 
     /** The rules of groups that hold in the whole cluster; null for a node that is alone. */
@@ -231,13 +218,13 @@ public final class Node {
         }
 
         @Override
-        public RetainedTopics retained() {
+        public RetainedStore retained() {
             return retained;
         }
 
         @Override
         public int shardOf(String clientId) {
-            return directory.getOrDefault(clientId, -1);
+            return directory.shardOf(clientId);
         }
 
         @Override
@@ -246,15 +233,31 @@ public final class Node {
         }
     }
 
-    /** Nobody waits for it: what fails shows with the next commit. */
-    private enum Mended implements Store.Commit {
-        INSTANCE;
+    private final class Mailboxes implements BacklogRecovery.GroupMailboxes {
+        @Override
+        public void enqueue(Group group, Pending next) {
+            shards[group.owner()].post(new Task.Enqueue(group, next.message(), next.keep()));
+        }
 
         @Override
-        public void committed() {}
+        public void takeBack(Group group, List<Pending> messages) {
+            shards[group.owner()].post(new Task.TakeBack(group, messages));
+        }
+    }
 
-        @Override
-        public void failed(Store.Failure failure) {}
+    private void statistics(ObjLongConsumer<String> sink) {
+        sink.accept(
+                "clients/connected",
+                total(Counter.CONNECTIONS_OPENED) - total(Counter.CONNECTIONS_CLOSED));
+        sink.accept("sessions/count", sessions());
+        sink.accept("groups/count", groups());
+        sink.accept("retained/count", retained());
+        sink.accept("messages/received", total(Counter.PUBLISHES_RECEIVED));
+        sink.accept("messages/sent", total(Counter.PUBLISHES_SENT));
+        sink.accept(
+                "messages/dropped",
+                Arrays.stream(DropReason.values()).mapToLong(this::dropped).sum());
+        sink.accept("bytes/waiting", memoryUsed());
     }
 
     public int shards() {
@@ -272,8 +275,8 @@ public final class Node {
 
     /** Ends the session of a client and closes its connection; false if there is none. */
     public boolean kick(String clientId) {
-        Integer home = directory.get(clientId);
-        if (home == null) {
+        int home = directory.shardOf(clientId);
+        if (home < 0) {
             return false;
         }
         shards[home].post(new Task.Kick(clientId));
@@ -356,9 +359,21 @@ public final class Node {
         }
     }
 
-    /** What waits for groups of which this node has not heard yet. */
-    Orphans orphans() {
-        return orphans;
+    BacklogRecovery backlogRecovery() {
+        return backlogRecovery;
+    }
+
+    SysTopics sysTopics() {
+        return sysTopics;
+    }
+
+    SessionDirectory directory() {
+        return directory;
+    }
+
+    /** Null on a standalone node. */
+    @Nullable MigrationRouter migration() {
+        return migration;
     }
 
     CoreSettings settings() {
@@ -393,36 +408,6 @@ public final class Node {
     /** Bit set of the shards that have durable sessions. */
     AtomicLong durableShards() {
         return durableShards;
-    }
-
-    /** Milliseconds by which arrivals are put behind those of stored messages. */
-    long arrivalOffset() {
-        return arrivalOffset;
-    }
-
-    /** Before the shards work. */
-    void arrivalOffset(long millis) {
-        arrivalOffset = millis;
-    }
-
-    /** The shard that owns the client's session; null if there is none. */
-    @Nullable Integer home(String clientId) {
-        return directory.get(clientId);
-    }
-
-    /** The shard that owns the client's session; {@code shard} from now on if there is none. */
-    int claim(String clientId, int shard) {
-        Integer home = directory.putIfAbsent(clientId, shard);
-        return home == null ? shard : home;
-    }
-
-    /** An identifier that no session has. */
-    String newClientId() {
-        return clientIds.next(directory::containsKey);
-    }
-
-    void release(String clientId) {
-        directory.remove(clientId);
     }
 
     private long sum(ToLongFunction<Meter> value) {

@@ -2,174 +2,194 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.connection.ConnectHandler;
+import io.rotamq.core.connection.Connections;
+import io.rotamq.core.connection.SubscribeHandler;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.lifecycle.SessionFactory;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.lifecycle.WillScheduler;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.loop.ShardStorage;
+import io.rotamq.core.loop.Timers;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.migration.MigrationRouter;
+import io.rotamq.core.migration.SessionSnapshots;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.publish.Admission;
+import io.rotamq.core.publish.FanOut;
+import io.rotamq.core.publish.MatchCache;
+import io.rotamq.core.publish.MessageSequence;
+import io.rotamq.core.publish.Persistence;
+import io.rotamq.core.publish.PublishPipeline;
+import io.rotamq.core.publish.SessionlessPublish;
+import io.rotamq.core.publish.ThrottledPublishers;
+import io.rotamq.core.recovery.Recovery;
+import io.rotamq.core.retained.RetainedWriter;
 import io.rotamq.core.session.PlainRoutes;
+import io.rotamq.core.session.Routes;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Timers;
 import io.rotamq.core.share.Archive;
-import io.rotamq.core.share.Brake;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.mqtt.Will;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event loop's slice of the broker: its connections, its sessions, the backlogs of the groups
- * it owns. Everything but {@link #post} and the reading of counters happens on that loop; with
- * other shards it talks through mailboxes.
+ * Composes one event loop's part of the broker: its connections, its sessions and the backlogs of
+ * the groups it owns. Everything but {@link #execute} and the reading of counters happens on that
+ * loop; shards communicate through mailboxes.
  */
 public final class Shard {
-    private static final long OWNER_TICK = 1_000;
-    private static final int PURGE_STEPS = 20_000;
-
-    /** How long a pass over very many retained messages takes. */
-    private static final int PURGE_SECONDS = 8;
+    private static final long MAINTENANCE_MILLIS = 1_000;
 
     private final Node node;
     private final int index;
+    private final Clock clock;
     private final Meter meter = new Meter();
     private final Timers timers = new Timers();
+    private final ThrottledPublishers throttled = new ThrottledPublishers();
+    private final EventLoop loop = new Loop();
     private final Mailbox mailbox;
     private final ShardPort port;
+    private final ShardStorage storage;
     private final PlainRoutes plain;
-    private final Publishing publishing;
     private final GroupOwner groups;
-    private final Residences residences;
-    private final Set<Client> clients = new LinkedHashSet<>();
-    private final Set<AckGate.Waiting> slowed = new LinkedHashSet<>();
-    private final SysTopics sys;
-    private final @Nullable Journal journal;
-    private final @Nullable Archive archive;
-    private @Nullable Relocations relocations;
+    private final MessageSequence sequence;
+    private final RetainedWriter retained;
+    private final PublishPipeline pipeline;
+    private final SessionLifecycle lifecycle;
+    private final Connections connections;
 
-    /** Its part in the cluster; null on a node that is alone. */
+    /** Null on a standalone node. */
     private final @Nullable Crossing crossing;
 
-    private long nextOwnerTick;
+    private long nextMaintenance;
 
     Shard(Node node, int index, long seed) {
+        Ports ports = node.ports();
+        Cluster cluster = node.cluster();
+        Routes routes = node.routes();
         this.node = node;
         this.index = index;
-        this.mailbox = new Mailbox(node.ports().waker(), index);
-        Store store = node.ports().store();
-        this.journal = store == null ? null : new Journal(store, new Home());
-        this.archive =
-                journal == null
-                        ? null
-                        : new Archive(
-                                journal, node.numbers(), node.ports().clock(), this::confirmed);
+        this.clock = ports.clock();
+        this.mailbox = new Mailbox(ports.waker(), index);
         this.port = new ShardPort(this, node);
-        Cluster cluster = node.cluster();
+        this.storage = new ShardStorage(openArchive(ports.store()));
         this.crossing = cluster == null ? null : new Crossing(port, cluster);
         this.plain =
-                new PlainRoutes(
-                        node.routes(), index, node.settings().protocol().mergeOverlaps(), seed);
+                new PlainRoutes(routes, index, node.settings().protocol().mergeOverlaps(), seed);
         Dispatcher dispatcher = new Dispatcher(port, meter, node.memory(), seed + index);
         this.groups = new GroupOwner(port, dispatcher, meter, node.memory());
-        this.publishing = new Publishing(this, node, plain, dispatcher);
-        this.residences = new Residences(this, node, plain, timers);
-        this.sys = new SysTopics(node, publishing);
+        this.sequence = new MessageSequence(index, node.identities(index));
+        this.retained =
+                new RetainedWriter(
+                        loop, node.retainedStore(), cluster == null ? null : cluster.retained());
+        this.pipeline = newPipeline(dispatcher);
+        this.lifecycle =
+                new SessionLifecycle(
+                        loop,
+                        node.directory(),
+                        new SessionFactory(port, routes, plain, node.sessionMemory()),
+                        new WillScheduler(loop, pipeline));
+        this.connections = newConnections(ports);
+    }
+
+    private @Nullable Archive openArchive(@Nullable Store store) {
+        return store == null
+                ? null
+                : new Archive(
+                        new Journal(store, new JournalHome()),
+                        node.numbers(),
+                        clock,
+                        port::committed);
+    }
+
+    private PublishPipeline newPipeline(Dispatcher dispatcher) {
+        return new PublishPipeline(
+                loop,
+                sequence,
+                new MatchCache(node.routes()),
+                new Admission(dispatcher, node.memory(), storage, port),
+                new Persistence(storage.archive(), port, retained),
+                new FanOut(loop, port, plain, dispatcher, crossing));
+    }
+
+    private Connections newConnections(Ports ports) {
+        Authorizer authorizer = ports.authorizer();
+        return new Connections(
+                loop,
+                lifecycle,
+                new ConnectHandler(
+                        loop, node.directory(), lifecycle, ports.authenticator(), authorizer),
+                new SubscribeHandler(
+                        loop, node.routes(), node.retainedStore(), authorizer, node.cluster()),
+                pipeline,
+                throttled,
+                authorizer);
     }
 
     public int index() {
         return index;
     }
 
-    /** Counters of this shard; may be read by anybody. */
+    /** This shard's counters; any thread may read them. */
     public Meter meter() {
         return meter;
     }
 
-    /** Takes a new connection; its client has a limited time for its CONNECT. */
+    /** Takes a new connection, which has a limited time for its CONNECT. */
     public Client accept(Connection connection) {
-        Client client = new Client(this, node, connection);
-        clients.add(client);
-        meter.count(Counter.CONNECTIONS_OPENED);
-        client.awaitConnect();
-        return client;
+        return new Client(connections.accept(connection));
     }
 
-    /** The shard as its journal sees it. */
-    private final class Home implements Journal.Home {
-        @Override
-        public void wake() {
-            mailbox.wake();
-        }
-
-        @Override
-        public void landed(Journal.Flight flight) {
-            mailbox.post(new Task.Landed(flight));
-        }
-    }
-
-    /**
-     * Does what other shards posted, a bounded batch of it, and hands to the store what was written
-     * since the last time.
-     */
+    /** Runs a bounded batch of the mailbox, then submits the journal to the store. */
     public void run() {
         mailbox.run(this::read);
-        if (journal != null) {
-            journal.endTurn();
-        }
+        storage.endTurn();
     }
 
-    /** At the end of an orderly stop: hands all that was written to the store. */
+    /** Submits everything written so far to the store. */
     public void flush() {
-        if (journal != null) {
-            journal.flush();
-        }
+        storage.flush();
     }
 
-    /**
-     * Does first what was posted before: a message that was acknowledged to its publisher before a
-     * SUBSCRIBE was sent must not meet the new subscription, which gets it as a retained one.
-     */
-    void catchUp() {
-        mailbox.catchUp(this::read);
-    }
-
-    /** Runs what is due by now. */
+    /** Runs the timers that are due. */
     public void tick() {
         long now = now();
         timers.run(now);
         if (crossing != null) {
             crossing.tick(now);
         }
-        if (now >= nextOwnerTick) {
-            nextOwnerTick = now + OWNER_TICK;
+        if (now >= nextMaintenance) {
+            nextMaintenance = now + MAINTENANCE_MILLIS;
             groups.tick();
             port.purge(now);
             if (index == 0) {
-                node.orphans().tick(now);
-                RetainedStore retained = node.retainedStore();
-                retained.purge(
-                        Math.max(PURGE_STEPS, retained.size() / PURGE_SECONDS), now, archive);
-                meter.add(Counter.CLUSTER_REMOVALS_FORGOTTEN, retained.forgotten());
+                node.backlogRecovery().tick(now);
+                retained.purge(now);
             }
         }
         if (index == 0) {
-            sys.tick(now);
+            node.sysTopics().tick(now);
         }
     }
 
-    /** Whether so much waits here that others should not read more from their connections. */
+    /** Whether the mailbox is so full that other shards should stop reading their sockets. */
     public boolean isCongested() {
-        return mailbox.size() > settings().limits().mailbox();
+        return mailbox.size() > node.settings().limits().mailbox();
     }
 
     /** Runs an action on this shard's loop; any thread. */
@@ -177,121 +197,57 @@ public final class Shard {
         post(new Task.Run(action));
     }
 
-    /**
-     * First step of an orderly stop, on all shards before the second: publishes the wills of
-     * connections that end with it.
-     */
+    /** Shutdown, step 1, on all shards before step 2: publishes the undelayed wills. */
     public void publishWills() {
-        for (Client client : new ArrayList<>(clients)) {
-            client.publishWillAtShutdown();
-        }
+        connections.publishWills();
     }
 
-    /** Second step: tells every client and closes its connection. */
+    /** Shutdown, step 2. */
     public void disconnectAll() {
-        for (Client client : new ArrayList<>(clients)) {
-            client.shut(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
-        }
+        connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
     }
 
     /**
-     * Third step, on a node of a cluster: sessions and backlogs go on at other nodes, and what was
-     * sent is answered.
+     * Shutdown, step 3, in a cluster: moves sessions and backlogs to other nodes.
      *
-     * @return whether all that is to go has gone; to be asked again until then, for more may arrive
+     * @return whether that is complete; call again until it is
      */
     public boolean handOver() {
-        Relocations moving = relocations;
-        Crossing open = crossing;
-        if (moving == null || open == null) {
+        MigrationRouter migration = node.migration();
+        if (migration == null || crossing == null) {
             return true;
         }
-        boolean sessions = moving.handOver();
-        return open.leave() && sessions;
+        boolean sessionsMoved = migration.shard(index).handOver();
+        return crossing.leave() && sessionsMoved;
     }
 
-    /** Connections of this shard, those without CONNECT included. */
+    /** The number of connections, including those that have sent no CONNECT. */
     public int connections() {
-        return clients.size();
+        return connections.size();
     }
 
-    /** Sessions of this shard. */
     public int sessions() {
-        return residences.size();
+        return lifecycle.size();
     }
 
-    /** Deadlines that are still to come; for tests. */
+    /** The number of pending timers. */
     public int timers() {
         return timers.size();
     }
 
-    /** Clients whose acknowledgements are withheld or which are not read. */
+    /** The number of publishers under back-pressure. */
     public int slowedClients() {
-        return slowed.size();
+        return throttled.size();
     }
 
     void post(Object entry) {
         mailbox.post(entry);
     }
 
-    /** Posts to another shard, which must not act on what could be lost without it. */
+    /** Flushes first, so that the target cannot commit an effect before its cause. */
     void send(int target, Object entry) {
         flush();
         node.shard(target).post(entry);
-    }
-
-    /** Its plain subscriptions; other shards may only ask what it owes durably. */
-    PlainRoutes plain() {
-        return plain;
-    }
-
-    @Nullable Archive archive() {
-        return archive;
-    }
-
-    /** Sessions as other nodes see them; null on a node without others. */
-    @Nullable Relocations relocations() {
-        return relocations;
-    }
-
-    /** Before the shard works: the node is one of several. */
-    void joins(RelocationDesk desk) {
-        relocations = new Relocations(this, desk);
-    }
-
-    /** A message of this shard's publishers has become safe: whoever waits for that hears of it. */
-    void confirmed(Stored stored) {
-        for (long rest = stored.confirm(); rest != 0; rest &= rest - 1) {
-            send(Long.numberOfTrailingZeros(rest), new Task.Confirmed(stored));
-        }
-    }
-
-    /** How far the journal is written; to be asked before something is done that may write. */
-    long written() {
-        return journal == null ? 0 : journal.written();
-    }
-
-    /** Does something once all that was written is safe; at once if it is, or without a store. */
-    void afterCommit(Journal.Action action) {
-        if (journal == null) {
-            action.committed();
-        } else {
-            journal.afterCommit(action);
-        }
-    }
-
-    /** Whether something new may be accepted that has to be stored. */
-    boolean canStore() {
-        return journal == null || journal.accepts();
-    }
-
-    /** Whether the store takes nothing any more, until the broker is started anew. */
-    boolean storeHasFailed() {
-        return journal != null && journal.hasFailed();
-    }
-
-    long wallMillis() {
-        return node.ports().clock().wallMillis();
     }
 
     boolean hasMail() {
@@ -299,102 +255,71 @@ public final class Shard {
     }
 
     long now() {
-        return node.ports().clock().millis();
+        return clock.millis();
     }
 
-    CoreSettings settings() {
-        return node.settings();
+    EventLoop loop() {
+        return loop;
     }
 
-    Ports ports() {
-        return node.ports();
+    ShardStorage storage() {
+        return storage;
+    }
+
+    PlainRoutes plain() {
+        return plain;
     }
 
     @Nullable Crossing crossing() {
         return crossing;
     }
 
-    ShardPort port() {
-        return port;
+    MessageSequence sequence() {
+        return sequence;
     }
 
-    Timers timerQueue() {
-        return timers;
+    RetainedWriter retained() {
+        return retained;
     }
 
-    Publishing publishing() {
-        return publishing;
+    PublishPipeline pipeline() {
+        return pipeline;
     }
 
     GroupOwner groupOwner() {
         return groups;
     }
 
-    Residences residences() {
-        return residences;
+    SessionLifecycle lifecycle() {
+        return lifecycle;
     }
 
-    /** A client waits for groups that are behind. */
-    void slow(AckGate.Waiting client) {
-        slowed.add(client);
+    SessionSnapshots snapshots() {
+        return new SessionSnapshots(lifecycle, clock, port::nextArrival, node::highWaterMarks);
     }
 
-    /** It waits for none any more. */
-    void isFree(AckGate.Waiting client) {
-        slowed.remove(client);
+    Recovery.Target recoveryTarget() {
+        return new Recovery.Target(loop, lifecycle, sequence);
     }
 
-    void forget(Client client) {
-        clients.remove(client);
-        slowed.remove(client);
-        meter.count(Counter.CONNECTIONS_CLOSED);
+    MigrationRouter.Participant migrationParticipant() {
+        return new MigrationRouter.Participant(
+                loop, lifecycle, snapshots(), Objects.requireNonNull(crossing));
     }
 
-    void publishWill(Will will, Publisher publisher) {
-        publishWill(will, publisher, () -> {});
-    }
-
-    /**
-     * Publishes a will.
-     *
-     * @param forget writes down that it is not to be published any more
-     */
-    void publishWill(Will will, Publisher publisher, Runnable forget) {
-        boolean retain = will.retain() && settings().protocol().retainAvailable();
-        Publish publish =
-                new Publish(
-                        will.topic(),
-                        will.payload(),
-                        Math.min(will.qos(), settings().protocol().maximumQos()),
-                        retain,
-                        false,
-                        0,
-                        will.messageExpiry(),
-                        will.properties());
-        meter.count(Counter.WILLS_PUBLISHED);
-        switch (publishing.publish(publish, publisher)) {
-            case REFUSED -> meter.drop(DropReason.BACKLOG_REJECTED);
-            case UNSTORABLE -> meter.drop(DropReason.STORAGE);
-            case EXHAUSTED -> meter.drop(DropReason.MEMORY);
-            case MATCHED, UNMATCHED -> {}
-        }
-        Receipt receipt = publishing.receipt();
-        if (receipt == null) {
-            forget.run();
-        } else {
-            receipt.accompany(forget);
-        }
+    void submit(Publish publish, Publisher publisher, SessionlessPublish.Callback callback) {
+        new SessionlessPublish(pipeline, throttled, meter, callback).publish(publish, publisher);
     }
 
     private void read(Object entry) {
         if (entry instanceof Message message) {
-            plain.deliver(message);
-            handOver(message);
+            deliverPlain(message);
             return;
         }
         switch ((Task) entry) {
-            case Task.Deliver deliver -> deliver(deliver);
-            case Task.Unclaim(var member, var epoch) -> session(member.recipient()).unclaim(epoch);
+            case Task.Deliver(var member, var grant, var message, var epoch, var hold, var keep) ->
+                    session(member).deliver(member, grant, message, epoch, hold, keep);
+            case Task.Unclaim(var member, var epoch) -> session(member).unclaim(epoch);
             case Task.Enqueue(var group, var message, var keep) ->
                     groups.enqueue(group, message, keep);
             case Task.TakeBack(var group, var messages) -> groups.takeBack(group, messages);
@@ -410,45 +335,92 @@ public final class Shard {
             case Task.Release(var hold) -> groups.release(hold);
             case Task.Adopt(var hold) -> groups.keyHolds().adopt(hold);
             case Task.Depart(var hold) -> groups.keyHolds().depart(hold);
-            case Task.Reconsider(var member) -> session(member.recipient()).reconsider(member);
+            case Task.Reconsider(var member) -> session(member).reconsider(member);
             case Task.Taken(var holder, var offer) -> holder.taken(offer);
-            case Task.Relieved(var brake) -> relieved(brake);
-            case Task.Kick(var clientId) -> residences.kick(clientId);
+            case Task.Relieved(var brake) -> throttled.relieved(brake);
+            case Task.Kick(var clientId) -> lifecycle.kick(clientId);
             case Task.Run(var action) -> action.run();
             case Task.Landed(var flight) -> flight.settle();
-            case Task.Handed(var receipt) -> receipt.complete();
+            case Task.Handed(var commit) -> commit.complete();
             case Task.Confirmed(var _) -> port.confirmed();
         }
     }
 
-    private static void deliver(Task.Deliver task) {
-        session(task.member().recipient())
-                .deliver(
-                        task.member(),
-                        task.grant(),
-                        task.message(),
-                        task.epoch(),
-                        task.hold(),
-                        task.keep());
-    }
-
-    /** The publisher's acknowledgement may wait for what is owed durably on this shard. */
-    private void handOver(Message message) {
+    private void deliverPlain(Message message) {
+        plain.deliver(message);
+        // The publisher's commit may be waiting for this shard's delivery records.
         Stored stored = message.stored();
-        if (stored != null && journal != null && stored.expects(index)) {
-            journal.afterHanding(stored::handOver);
+        Archive archive = storage.archive();
+        if (stored != null && archive != null && stored.expects(index)) {
+            archive.journal().afterHanding(stored::handOver);
         }
     }
 
-    private static Session session(Object recipient) {
-        return (Session) recipient;
+    private static Session session(Member member) {
+        return (Session) member.recipient();
     }
 
-    private void relieved(Brake brake) {
-        for (AckGate.Waiting client : new ArrayList<>(slowed)) {
-            if (client.relieved(brake)) {
-                slowed.remove(client);
-            }
+    private final class JournalHome implements Journal.Home {
+        @Override
+        public void wake() {
+            mailbox.wake();
+        }
+
+        @Override
+        public void landed(Journal.Flight flight) {
+            mailbox.post(new Task.Landed(flight));
+        }
+    }
+
+    private final class Loop implements EventLoop {
+        @Override
+        public int index() {
+            return index;
+        }
+
+        @Override
+        public Clock clock() {
+            return clock;
+        }
+
+        @Override
+        public long now() {
+            return clock.millis();
+        }
+
+        @Override
+        public CoreSettings settings() {
+            return node.settings();
+        }
+
+        @Override
+        public Meter meter() {
+            return meter;
+        }
+
+        @Override
+        public ShardStorage storage() {
+            return storage;
+        }
+
+        @Override
+        public Timer schedule(long at, Runnable action) {
+            return timers.schedule(at, action);
+        }
+
+        @Override
+        public void execute(Runnable action) {
+            Shard.this.execute(action);
+        }
+
+        @Override
+        public boolean hasMail() {
+            return Shard.this.hasMail();
+        }
+
+        @Override
+        public void catchUp() {
+            mailbox.catchUp(Shard.this::read);
         }
     }
 }

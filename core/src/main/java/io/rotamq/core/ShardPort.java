@@ -5,12 +5,13 @@ import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.publish.PendingCommit;
+import io.rotamq.core.publish.PublishPort;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Brake;
@@ -24,6 +25,7 @@ import io.rotamq.core.share.Offer;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * How the sessions and groups of one shard reach the others. What is for the shard itself is done
  * at once, unless something waits in its mailbox that must come first.
  */
-final class ShardPort implements LocalShard, GroupPort {
+final class ShardPort implements LocalShard, GroupPort, PublishPort {
     private static final int PURGE_STEPS = 20_000;
 
     private final Shard shard;
@@ -65,12 +67,12 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public @Nullable Archive archive() {
-        return shard.archive();
+        return shard.storage().archive();
     }
 
     @Override
     public void drop(@Nullable Keep keep) {
-        Archive archive = shard.archive();
+        Archive archive = shard.storage().archive();
         if (keep != null && archive != null) {
             archive.drop(keep);
         }
@@ -178,8 +180,8 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public @Nullable Session session(String clientId) {
-        Residence residence = shard.residences().find(clientId);
-        return residence == null ? null : residence.session;
+        SessionEntry entry = shard.lifecycle().find(clientId);
+        return entry == null ? null : entry.session();
     }
 
     @Override
@@ -191,42 +193,36 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public void plain(Message message, Taken taken) {
-        shard.publishing().arrive(message, taken);
+        shard.pipeline().publishForwarded(message, taken);
     }
 
     @Override
     public boolean retain(Message message, Version version) {
-        shard.meter().count(Counter.CLUSTER_RETAINED);
-        RetainedStore.Outcome outcome =
-                node.retainedStore().apply(message, version, shard.archive());
-        if (outcome == RetainedStore.Outcome.FULL) {
-            shard.meter().drop(DropReason.RETAINED_FULL);
-        }
-        return outcome != RetainedStore.Outcome.OLD;
+        return shard.retained().replicate(message, version);
     }
 
     @Override
     public long nextArrival() {
-        return shard.publishing().nextArrival(shard.now());
+        return shard.sequence().nextArrival(shard.now());
     }
 
     @Override
     public long written() {
-        return shard.written();
+        return shard.storage().written();
     }
 
     @Override
     public void afterCommit(long since, Journal.Action action) {
-        if (shard.written() == since) {
+        if (shard.storage().written() == since) {
             action.committed();
         } else {
-            shard.afterCommit(action);
+            shard.storage().afterCommit(action);
         }
     }
 
     @Override
     public boolean canStore() {
-        return shard.canStore();
+        return shard.storage().canStore();
     }
 
     @Override
@@ -344,5 +340,32 @@ final class ShardPort implements LocalShard, GroupPort {
     @Override
     public void ended(Group group) {
         shard.send(group.owner(), new Task.Drain(group));
+    }
+
+    @Override
+    public long durableShards() {
+        return node.durableShards().get();
+    }
+
+    @Override
+    public boolean hasPersistentSubscriber(int target, TopicName topic) {
+        return node.shard(target).plain().owesDurably(topic);
+    }
+
+    @Override
+    public void post(int target, Message message) {
+        shard.send(target, message);
+    }
+
+    @Override
+    public void completeLater(PendingCommit commit) {
+        shard.post(new Task.Handed(commit));
+    }
+
+    @Override
+    public void committed(Stored stored) {
+        for (long rest = stored.confirm(); rest != 0; rest &= rest - 1) {
+            shard.send(Long.numberOfTrailingZeros(rest), new Task.Confirmed(stored));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.core;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Brake;
 import io.rotamq.core.share.Group;
@@ -73,7 +74,7 @@ sealed interface Task {
     record Landed(Journal.Flight flight) implements Task {}
 
     /** All who owe a message of this shard's publisher durably have handed that over. */
-    record Handed(Receipt receipt) implements Task {}
+    record Handed(PendingCommit commit) implements Task {}
 
     /** A message is safe that something waits for. */
     record Confirmed(Stored stored) implements Task {}

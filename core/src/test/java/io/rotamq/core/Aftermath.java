@@ -6,6 +6,7 @@ import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.DeliveryRecord.Stage;
 import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
@@ -100,9 +101,9 @@ final class Aftermath {
 
     private @Nullable Session core(String clientId) {
         for (int i = 0; i < simulation.node().shards(); i++) {
-            Residence residence = simulation.node().shard(i).residences().find(clientId);
-            if (residence != null) {
-                return residence.session;
+            SessionEntry entry = simulation.node().shard(i).lifecycle().find(clientId);
+            if (entry != null) {
+                return entry.session();
             }
         }
         return null;

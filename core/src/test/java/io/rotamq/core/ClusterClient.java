@@ -33,21 +33,21 @@ import org.jspecify.annotations.Nullable;
  * A client of a node in a {@link ClusterWorld}: acknowledges what it gets at once, unless a test
  * wants it to be stuck.
  */
-final class ClusterClient implements Connection {
+public final class ClusterClient implements Connection {
     /** Payloads of what arrived, repeats with {@code !}. */
-    final List<String> received = new ArrayList<>();
+    public final List<String> received = new ArrayList<>();
 
     /** The QoS of each of them, and the subscription identifiers. */
-    final List<String> terms = new ArrayList<>();
+    public final List<String> terms = new ArrayList<>();
 
     /** Packets of the broker besides PUBLISH. */
-    final List<String> answers = new ArrayList<>();
+    public final List<String> answers = new ArrayList<>();
 
     /** Null while it waits for one. */
-    @Nullable Connack connack;
+    public @Nullable Connack connack;
 
     /** Whether it answers PUBREC and PUBREL. */
-    boolean completing = true;
+    public boolean completing = true;
 
     private final Node node;
     private final String id;
@@ -60,17 +60,18 @@ final class ClusterClient implements Connection {
 
     private record Received(String payload, Runnable acknowledges) {}
 
-    ClusterClient(Node node, int shard, String id) {
+    public ClusterClient(Node node, int shard, String id) {
         this.node = node;
         this.id = id;
         this.client = node.shard(shard).accept(this);
     }
 
-    ClusterClient connect(int receiveMaximum, long expiry) {
+    public ClusterClient connect(int receiveMaximum, long expiry) {
         return connect(receiveMaximum, expiry, false, null);
     }
 
-    ClusterClient connect(int receiveMaximum, long expiry, boolean clean, @Nullable Will will) {
+    public ClusterClient connect(
+            int receiveMaximum, long expiry, boolean clean, @Nullable Will will) {
         ConnectProperties properties =
                 new ConnectProperties(
                         expiry,
@@ -87,33 +88,31 @@ final class ClusterClient implements Connection {
         return this;
     }
 
-    ClusterClient subscribe(String filter, int qos) {
+    public ClusterClient subscribe(String filter, int qos) {
         return subscribe(filter, qos, 0);
     }
 
-    ClusterClient subscribe(String filter, int qos, int identifier) {
+    public ClusterClient subscribe(String filter, int qos, int identifier) {
         SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
         client.receive(new Subscribe(1, identifier, List.of(request), List.of()));
         return this;
     }
 
-    void unsubscribe(String filter) {
+    public void unsubscribe(String filter) {
         client.receive(new Unsubscribe(2, List.of(filter), List.of()));
     }
 
-    void publish(String topic, int qos, String payload) {
+    public void publish(String topic, int qos, String payload) {
         publish(topic, qos, payload, false, -1);
     }
 
     /** Publishes it as the retained message of the topic. */
-    void retain(String topic, int qos, String payload) {
+    public void retain(String topic, int qos, String payload) {
         publish(topic, qos, payload, true, -1);
     }
 
-    /**
-     * @param expiry seconds; -1 for none
-     */
-    void publish(String topic, int qos, String payload, boolean retain, long expiry) {
+    /** Disconnects with a new session expiry in seconds; -1 for none. */
+    public void publish(String topic, int qos, String payload, boolean retain, long expiry) {
         nextId = nextId % 65_535 + 1;
         client.receive(
                 new Publish(
@@ -128,13 +127,13 @@ final class ClusterClient implements Connection {
     }
 
     /** From now on it acknowledges nothing. */
-    ClusterClient stuck() {
+    public ClusterClient stuck() {
         stuck = true;
         return this;
     }
 
     /** It acknowledges what it has not, and again all at once. */
-    void unstuck() {
+    public void unstuck() {
         stuck = false;
         while (!unacknowledged.isEmpty()) {
             unacknowledged.remove().acknowledges().run();
@@ -142,39 +141,39 @@ final class ClusterClient implements Connection {
     }
 
     /** It acknowledges the oldest of what it has not. */
-    void acknowledgeOne() {
+    public void acknowledgeOne() {
         unacknowledged.remove().acknowledges().run();
     }
 
     /** Payloads of what it has not acknowledged. */
-    List<String> unacknowledged() {
+    public List<String> unacknowledged() {
         return unacknowledged.stream().map(Received::payload).toList();
     }
 
-    void blocked(boolean full) {
+    public void blocked(boolean full) {
         writable = !full;
         if (writable) {
             client.writable();
         }
     }
 
-    void drop() {
+    public void drop() {
         client.closed();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 
     /** What arrived since this was asked for last. */
-    List<String> news() {
+    public List<String> news() {
         List<String> news = List.copyOf(received);
         received.clear();
         return news;
     }
 
     /** What the broker answered since this was asked for last. */
-    List<String> answers() {
+    public List<String> answers() {
         List<String> all = List.copyOf(answers);
         answers.clear();
         return all;
@@ -240,7 +239,7 @@ final class ClusterClient implements Connection {
 
     private int shard() {
         for (int i = 0; i < node.shards(); i++) {
-            if (node.shard(i).residences().find(id) != null) {
+            if (node.shard(i).lifecycle().find(id) != null) {
                 return i;
             }
         }

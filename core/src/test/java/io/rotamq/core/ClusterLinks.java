@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Streams between the nodes of a {@link ClusterWorld}: frames arrive in order, one at each step, as
  * long as a test does not cut, hold or lose them. One thread.
  */
-final class ClusterLinks {
+public final class ClusterLinks {
     private final Map<String, End> ends = new LinkedHashMap<>();
     private final Map<String, Deque<Runnable>> streams = new LinkedHashMap<>();
     private final Set<String> cut = new HashSet<>();
@@ -29,7 +29,7 @@ final class ClusterLinks {
     private int most = Integer.MAX_VALUE;
 
     /** A process begins to listen under the name of its node. */
-    Link join(String node, long incarnation) {
+    public Link join(String node, long incarnation) {
         End end = new End(node, incarnation);
         End before = ends.put(node, end);
         if (before != null) {
@@ -39,7 +39,7 @@ final class ClusterLinks {
     }
 
     /** The process is gone; what it sent and what was sent to it is lost. */
-    void kill(String node) {
+    public void kill(String node) {
         End end = ends.remove(node);
         if (end != null) {
             end.gone = true;
@@ -51,7 +51,7 @@ final class ClusterLinks {
     }
 
     /** Both streams between two nodes break, and what was on them is lost. */
-    void cut(String a, String b) {
+    public void cut(String a, String b) {
         for (String stream : new String[] {a + ">" + b, b + ">" + a}) {
             cut.add(stream);
         }
@@ -60,7 +60,7 @@ final class ClusterLinks {
     }
 
     /** Only the stream of the first breaks. */
-    void cutOneWay(String from, String to) {
+    public void cutOneWay(String from, String to) {
         cut.add(from + ">" + to);
         breaks(from, to);
     }
@@ -73,7 +73,7 @@ final class ClusterLinks {
     }
 
     /** Streams come back. */
-    void heal(String a, String b) {
+    public void heal(String a, String b) {
         cut.remove(a + ">" + b);
         cut.remove(b + ">" + a);
         for (End end : List.copyOf(ends.values())) {
@@ -82,47 +82,47 @@ final class ClusterLinks {
     }
 
     /** What the first sends the second stays on the way for now. */
-    void hold(String from, String to) {
+    public void hold(String from, String to) {
         held.add(from + ">" + to);
     }
 
     /** The same, but that signs of life get through. */
-    void jam(String from, String to) {
+    public void jam(String from, String to) {
         jammed.add(from + ">" + to);
     }
 
     /** Lets what is in a jam through, up to so many frames. */
-    void trickle(String from, String to, int frames) {
+    public void trickle(String from, String to, int frames) {
         Deque<Runnable> stream = stream(from, to);
         for (int i = 0; i < frames && !stream.isEmpty(); i++) {
             stream.remove().run();
         }
     }
 
-    void release(String from, String to) {
+    public void release(String from, String to) {
         jammed.remove(from + ">" + to);
         held.remove(from + ">" + to);
     }
 
     /** Frames like these get lost, though the stream stays. */
-    void lose(@Nullable Predicate<Frame> which) {
+    public void lose(@Nullable Predicate<Frame> which) {
         lost = which;
     }
 
     /** No stream takes more than so many frames at a time. */
-    void bound(int frames) {
+    public void bound(int frames) {
         most = frames;
     }
 
     /** Frames of a kind that were sent since this was asked for last. */
-    <F extends Frame> List<F> sent(Class<F> kind) {
+    public <F extends Frame> List<F> sent(Class<F> kind) {
         List<F> all = sent.stream().filter(kind::isInstance).map(kind::cast).toList();
         sent.removeIf(kind::isInstance);
         return all;
     }
 
     /** Lets one thing arrive; false if nothing is on its way. */
-    boolean step() {
+    public boolean step() {
         for (Map.Entry<String, Deque<Runnable>> stream : List.copyOf(streams.entrySet())) {
             if (!stream.getValue().isEmpty()
                     && !held.contains(stream.getKey())

@@ -33,25 +33,25 @@ import org.jspecify.annotations.Nullable;
  * Several nodes under one clock, with a registry and streams between them that work in steps. A
  * test lets everything settle, or lets time pass; nothing happens otherwise. One thread.
  */
-final class ClusterWorld {
-    static final ClusterSettings SETTINGS = ClusterSettings.DEFAULTS;
+public final class ClusterWorld {
+    public static final ClusterSettings SETTINGS = ClusterSettings.DEFAULTS;
 
     private static final int TICK = 50;
 
-    final SimRegistries registries;
-    final ClusterLinks links = new ClusterLinks();
+    public final SimRegistries registries;
+    public final ClusterLinks links = new ClusterLinks();
     private final Map<String, Box> boxes = new LinkedHashMap<>();
     private final GroupSettings groups;
     private final int shards;
     private final boolean durable;
 
     /** Rules that nodes have before they hear the registry. */
-    final Map<String, List<Rule>> earlierRules = new HashMap<>();
+    public final Map<String, List<Rule>> earlierRules = new HashMap<>();
 
     private long now = 1;
     private long processes;
 
-    ClusterWorld(int shards, String... nodes) {
+    public ClusterWorld(int shards, String... nodes) {
         this(1, shards, GroupSettings.DEFAULTS, false, nodes);
     }
 
@@ -59,7 +59,8 @@ final class ClusterWorld {
      * @param seed of the registry's steps
      * @param durable whether the nodes have stores
      */
-    ClusterWorld(long seed, int shards, GroupSettings groups, boolean durable, String... nodes) {
+    public ClusterWorld(
+            long seed, int shards, GroupSettings groups, boolean durable, String... nodes) {
         this.registries = new SimRegistries(seed);
         this.groups = groups;
         this.shards = shards;
@@ -71,17 +72,17 @@ final class ClusterWorld {
     }
 
     /** One process of a node. */
-    final class Box implements Clock {
-        final String name;
-        final Node node;
-        final SimRegistry registry;
-        final @Nullable MemoryStore store;
+    public final class Box implements Clock {
+        public final String name;
+        public final Node node;
+        public final SimRegistry registry;
+        public final @Nullable MemoryStore store;
 
         /** The rules that its groups obey, the oldest first. */
-        List<Rule> rules;
+        public List<Rule> rules;
 
         /** Whether its store commits what it is handed. */
-        boolean storing = true;
+        public boolean storing = true;
 
         private final BitSet awake = new BitSet();
         private boolean paused;
@@ -122,12 +123,12 @@ final class ClusterWorld {
             node.joinCluster();
         }
 
-        Rulebook rulebook() {
+        public Rulebook rulebook() {
             return Objects.requireNonNull(node.rulebook());
         }
 
         /** The groups obey the rules of the cluster: the strategy of the latest that matches. */
-        void obey() {
+        public void obey() {
             List<Rule> agreed = rulebook().rules();
             if (agreed != null) {
                 rules = agreed;
@@ -149,24 +150,24 @@ final class ClusterWorld {
             return now;
         }
 
-        Shard shard(int index) {
+        public Shard shard(int index) {
             return node.shard(index);
         }
 
-        Cluster cluster() {
+        public Cluster cluster() {
             return Objects.requireNonNull(node.cluster());
         }
 
-        long total(Counter counter) {
+        public long total(Counter counter) {
             return node.total(counter);
         }
 
-        long dropped(DropReason reason) {
+        public long dropped(DropReason reason) {
             return node.dropped(reason);
         }
 
         /** Messages that are sent to other nodes and not answered. */
-        int open() {
+        public int open() {
             int open = 0;
             for (int i = 0; i < shards; i++) {
                 open += Objects.requireNonNull(node.shard(i).crossing()).open();
@@ -175,7 +176,7 @@ final class ClusterWorld {
         }
 
         /** A client of the shard; its session outlives the connection. */
-        ClusterClient client(int shard, String id) {
+        public ClusterClient client(int shard, String id) {
             return new ClusterClient(node, shard, id).connect(100, 3_600);
         }
 
@@ -190,7 +191,7 @@ final class ClusterWorld {
         }
     }
 
-    Box start(String name) {
+    public Box start(String name) {
         return start(name, durable ? new MemoryStore(10) : null);
     }
 
@@ -200,19 +201,19 @@ final class ClusterWorld {
         return box;
     }
 
-    Box box(String name) {
+    public Box box(String name) {
         return Objects.requireNonNull(boxes.get(name));
     }
 
     /** The process ends without a word. */
-    void kill(String name) {
+    public void kill(String name) {
         Box box = Objects.requireNonNull(boxes.remove(name));
         box.registry.kill();
         links.kill(name);
     }
 
     /** The process hands over what it has and ends; its clients are told to go. */
-    void stop(String name) {
+    public void stop(String name) {
         for (int ticks = 0; !goesOnStopping(name); ticks++) {
             if (ticks > 100) {
                 throw new AssertionError(name + " does not hand over");
@@ -223,7 +224,7 @@ final class ClusterWorld {
     }
 
     /** One look of a process that is being stopped; true if it has ended by that. */
-    boolean goesOnStopping(String name) {
+    public boolean goesOnStopping(String name) {
         Box box = box(name);
         boolean done = true;
         for (int i = 0; i < shards; i++) {
@@ -244,23 +245,23 @@ final class ClusterWorld {
     }
 
     /** The process stands still. */
-    void pause(String name) {
+    public void pause(String name) {
         box(name).paused = true;
         box(name).registry.pause();
     }
 
-    void resume(String name) {
+    public void resume(String name) {
         box(name).paused = false;
         box(name).registry.unpause();
     }
 
     /** A process that was killed starts anew from what it stored. */
-    Box restart(String name, Box killed) {
+    public Box restart(String name, Box killed) {
         return start(name, killed.store == null ? null : killed.store.crash());
     }
 
     /** Everything that can happen without time passing happens. */
-    void settle() {
+    public void settle() {
         for (int i = 0; i < 1_000_000; i++) {
             if (!step()) {
                 return;
@@ -270,7 +271,7 @@ final class ClusterWorld {
     }
 
     /** A few of the things that can happen without time passing happen. */
-    void work(int steps) {
+    public void work(int steps) {
         for (int i = 0; i < steps; i++) {
             step();
         }
@@ -288,7 +289,7 @@ final class ClusterWorld {
     }
 
     /** Time passes, in small pieces, and what is due happens. */
-    void pass(long millis) {
+    public void pass(long millis) {
         for (long left = millis; left > 0; left -= TICK) {
             long piece = Math.min(left, TICK);
             now += piece;
@@ -303,23 +304,23 @@ final class ClusterWorld {
     }
 
     /** Over all nodes. */
-    long total(Counter counter) {
+    public long total(Counter counter) {
         return boxes().stream().mapToLong(box -> box.total(counter)).sum();
     }
 
     /** Over all nodes and reasons. */
-    long dropped() {
+    public long dropped() {
         return boxes().stream()
                 .mapToLong(box -> Arrays.stream(DropReason.values()).mapToLong(box::dropped).sum())
                 .sum();
     }
 
     /** Time passes in which nothing happens, as if all had slept. */
-    void skip(long millis) {
+    public void skip(long millis) {
         now += millis;
     }
 
-    List<Box> boxes() {
+    public List<Box> boxes() {
         return List.copyOf(boxes.values());
     }
 }

@@ -194,7 +194,7 @@ class CreditTest {
     }
 
     private Session session(String clientId) {
-        return first.residences().find(clientId).session;
+        return first.lifecycle().find(clientId).session();
     }
 
     private static CoreSettings settings() {

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * A node on a store in memory that crashes and starts anew as a test wants. Shards and store work
  * only when the test lets them.
  */
-final class DurableBroker {
+public final class DurableBroker {
     /** An hour that only the wall clock knows. */
-    static final long HOUR = 3_600_000;
+    public static final long HOUR = 3_600_000;
 
     private final int shards;
     private MemoryStore store;
@@ -50,11 +50,11 @@ final class DurableBroker {
 
     private CoreSettings settings;
 
-    DurableBroker(int shards) {
+    public DurableBroker(int shards) {
         this(CoreSettings.defaults(shards));
     }
 
-    DurableBroker(CoreSettings settings) {
+    public DurableBroker(CoreSettings settings) {
         this.settings = settings;
         this.shards = settings.shards();
         this.store = new MemoryStore(10);
@@ -82,20 +82,20 @@ final class DurableBroker {
         return started;
     }
 
-    Node node() {
+    public Node node() {
         return node;
     }
 
-    MemoryStore store() {
+    public MemoryStore store() {
         return store;
     }
 
-    Shard shard(int index) {
+    public Shard shard(int index) {
         return node.shard(index);
     }
 
     /** Shards work until nothing is left to do, without any commit. */
-    void work() {
+    public void work() {
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < shards; i++) {
                 node.shard(i).run();
@@ -104,7 +104,7 @@ final class DurableBroker {
     }
 
     /** Shards and store work until nothing is left to do. */
-    void settle() {
+    public void settle() {
         work();
         while (store.run() > 0) {
             work();
@@ -112,14 +112,14 @@ final class DurableBroker {
     }
 
     /** One batch is committed, and the shards hear of it. */
-    boolean commit() {
+    public boolean commit() {
         boolean done = store.step();
         work();
         return done;
     }
 
     /** The process ends at this very moment, and starts anew after some time. */
-    void crash(long downtime) {
+    public void crash(long downtime) {
         store = store.crash();
         wall += downtime;
         now = 0;
@@ -127,18 +127,18 @@ final class DurableBroker {
         work();
     }
 
-    void crash() {
+    public void crash() {
         crash(0);
     }
 
     /** The process ends, and starts anew with another configuration. */
-    void crash(CoreSettings next) {
+    public void crash(CoreSettings next) {
         settings = next;
         crash(0);
     }
 
     /** Time goes by while the broker works. */
-    void pass(long millis) {
+    public void pass(long millis) {
         now += millis;
         wall += millis;
         for (int i = 0; i < shards; i++) {
@@ -147,20 +147,20 @@ final class DurableBroker {
         work();
     }
 
-    long entries(Store.Kind kind) {
+    public long entries(Store.Kind kind) {
         long[] count = new long[1];
         store.forEach(kind, (key, value) -> count[0]++);
         return count[0];
     }
 
-    Peer peer(int shard, String id) {
+    public Peer peer(int shard, String id) {
         return new Peer(shard, id);
     }
 
     /** A client; its session expires after an hour unless it says otherwise. */
-    final class Peer implements Connection {
+    public final class Peer implements Connection {
         /** What arrived: PUBLISH as {@code payload/qos/id}, with {@code !} for DUP. */
-        final List<String> received = new ArrayList<>();
+        public final List<String> received = new ArrayList<>();
 
         private final String id;
         private Client client;
@@ -168,26 +168,27 @@ final class DurableBroker {
         private boolean writable = true;
         private boolean closed;
 
-        Peer(int shard, String id) {
+        public Peer(int shard, String id) {
             this.id = id;
             this.client = shard(shard).accept(this);
         }
 
-        Peer connect() {
+        public Peer connect() {
             return connect(false, 3_600, null);
         }
 
         /** With another Receive Maximum. */
-        Peer connectFor(int deliveries) {
+        public Peer connectFor(int deliveries) {
             receiveMaximum = deliveries;
             return connect();
         }
 
-        Peer connect(boolean clean, long expiry, @Nullable Will will) {
+        public Peer connect(boolean clean, long expiry, @Nullable Will will) {
             return connect(ProtocolVersion.MQTT_5, clean, expiry, will);
         }
 
-        Peer connect(ProtocolVersion version, boolean clean, long expiry, @Nullable Will will) {
+        public Peer connect(
+                ProtocolVersion version, boolean clean, long expiry, @Nullable Will will) {
             ConnectProperties properties =
                     new ConnectProperties(
                             expiry,
@@ -203,20 +204,20 @@ final class DurableBroker {
             return this;
         }
 
-        void subscribe(String filter, int qos) {
+        public void subscribe(String filter, int qos) {
             SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
             client.receive(new Subscribe(1, 0, List.of(request), List.of()));
         }
 
-        void unsubscribe(String filter) {
+        public void unsubscribe(String filter) {
             client.receive(new Unsubscribe(2, List.of(filter), List.of()));
         }
 
-        void publish(String topic, int qos, int number) {
+        public void publish(String topic, int qos, int number) {
             publish(topic, qos, number, false, String.valueOf(number));
         }
 
-        void publish(String topic, int qos, int id, boolean retain, String payload) {
+        public void publish(String topic, int qos, int id, boolean retain, String payload) {
             client.receive(
                     new Publish(
                             TopicName.of(topic),
@@ -229,37 +230,37 @@ final class DurableBroker {
                             Publish.NO_PROPERTIES));
         }
 
-        void pubrel(int packetId) {
+        public void pubrel(int packetId) {
             client.receive(new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE));
         }
 
-        void puback(int packetId) {
+        public void puback(int packetId) {
             client.receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         }
 
-        void pubrec(int packetId) {
+        public void pubrec(int packetId) {
             client.receive(new Pubrec(packetId, ReasonCode.SUCCESS, Details.NONE));
         }
 
-        void pubcomp(int packetId) {
+        public void pubcomp(int packetId) {
             client.receive(new Pubcomp(packetId, ReasonCode.SUCCESS, Details.NONE));
         }
 
         /** A normal end of the connection, with another expiry if it is not negative. */
-        void disconnect(long expiry) {
+        public void disconnect(long expiry) {
             client.receive(new Disconnect(ReasonCode.SUCCESS, expiry, Details.NONE, null));
         }
 
-        void drop() {
+        public void drop() {
             client.closed();
         }
 
-        boolean isClosed() {
+        public boolean isClosed() {
             return closed;
         }
 
         /** What arrived since this was asked for last. */
-        List<String> news() {
+        public List<String> news() {
             List<String> news = List.copyOf(received);
             received.clear();
             return news;

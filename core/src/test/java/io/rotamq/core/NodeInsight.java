@@ -2,7 +2,13 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.migration.MigrationRouter;
+import io.rotamq.core.migration.SessionSnapshots;
+import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -21,8 +27,8 @@ public final class NodeInsight {
         for (int i = 0; i < node.shards(); i++) {
             Crossing crossing = node.shard(i).crossing();
             open += crossing == null ? 0 : crossing.open();
-            Relocations moving = node.shard(i).relocations();
-            open += moving == null ? 0 : moving.departures().following();
+            MigrationRouter moving = node.migration();
+            open += moving == null ? 0 : moving.shard(i).forwardedInFlight();
         }
         return open;
     }
@@ -31,7 +37,7 @@ public final class NodeInsight {
     public static List<String> clients(Node node, List<String> all) {
         List<String> there = new ArrayList<>();
         for (String clientId : all) {
-            if (node.home(clientId) != null) {
+            if (node.directory().shardOf(clientId) >= 0) {
                 there.add(clientId);
             }
         }
@@ -54,8 +60,8 @@ public final class NodeInsight {
     /** Whether no session is on its way from or to a node. */
     public static boolean isAtRest(Node node) {
         for (int i = 0; i < node.shards(); i++) {
-            Relocations moving = node.shard(i).relocations();
-            if (moving != null && !moving.isAtRest()) {
+            MigrationRouter moving = node.migration();
+            if (moving != null && !moving.shard(i).isIdle()) {
                 return false;
             }
         }
@@ -71,5 +77,29 @@ public final class NodeInsight {
     public static @Nullable Group group(Node node, String name) {
         SubscriptionFilter filter = Objects.requireNonNull(SubscriptionFilter.parse(name));
         return node.group(Objects.requireNonNull(filter.shareName()), filter.filter());
+    }
+
+    public static SessionLifecycle lifecycle(Shard shard) {
+        return shard.lifecycle();
+    }
+
+    public static SessionSnapshots snapshots(Shard shard) {
+        return shard.snapshots();
+    }
+
+    public static boolean hasMail(Shard shard) {
+        return shard.hasMail();
+    }
+
+    public static SessionDirectory directory(Node node) {
+        return node.directory();
+    }
+
+    public static RetainedStore retainedStore(Node node) {
+        return node.retainedStore();
+    }
+
+    public static MemoryBudget memory(Node node) {
+        return node.memory();
     }
 }

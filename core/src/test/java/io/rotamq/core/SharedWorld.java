@@ -111,6 +111,6 @@ final class SharedWorld {
     }
 
     Session session(String clientId) {
-        return Objects.requireNonNull(first.residences().find(clientId)).session;
+        return Objects.requireNonNull(first.lifecycle().find(clientId)).session();
     }
 }

@@ -1,7 +1,10 @@
 package io.rotamq.core;
 
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
@@ -124,7 +127,7 @@ final class Simulation {
             Frame frame = frames.getLast();
             if (frame.packet() instanceof Publish publish) {
                 Link link = Objects.requireNonNull(frame.link());
-                Publishing publishing = node().shard(frame.shard()).publishing();
+                PublishPipeline publishing = node().shard(frame.shard()).pipeline();
                 link.exhausted = publish.qos() > 0 && publishing.isExhausted(topic, publish.qos());
                 Published message = ledger.message(publish);
                 ledger.accepted(message, link);
@@ -198,14 +201,16 @@ final class Simulation {
 
     /** A CONNECT is accepted, though its CONNACK may have to wait: the client has its session. */
     void admitted(Link link) {
-        Residence residence = node().shard(link.shard).residences().find(link.owner.id);
-        if (link.session != null || residence == null || residence.client != link.server) {
+        SessionEntry entry = node().shard(link.shard).lifecycle().find(link.owner.id);
+        if (link.session != null
+                || entry == null
+                || !link.server.connection.equals(entry.client())) {
             return;
         }
-        ModelSession known = byCore.get(residence.session);
-        check(!residence.session.hasEnded(), "resumed after its end: %s", known);
+        ModelSession known = byCore.get(entry.session());
+        check(!entry.session().hasEnded(), "resumed after its end: %s", known);
         link.present = known != null;
-        link.session = known != null ? known : create(link, residence.session);
+        link.session = known != null ? known : create(link, entry.session());
         wills.connected(link);
         if (known != null) {
             wills.resumed(link);

@@ -127,6 +127,7 @@ class ModulesTest {
                                                 "io.rotamq.mqtt",
                                                 "io.rotamq.mqtt.topic",
                                                 "java..",
+                                                "javax.crypto..",
                                                 "javax.net.ssl..",
                                                 "org.jspecify..",
                                                 "org.jctools..",
@@ -170,10 +171,11 @@ class ModulesTest {
     }
 
     @Test
-    void nobodyDependsOnTheBenchmarksOrTheWorkerLibrary() {
+    void theBrokerDependsOnNeitherTheBenchmarksNorTheWorkerLibrary() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.rotamq.bench..", "io.rotamq.worker..")
+                .resideOutsideOfPackages(
+                        "io.rotamq.bench..", "io.rotamq.tools..", "io.rotamq.worker..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.rotamq.bench..", "io.rotamq.worker..")
@@ -198,5 +200,46 @@ class ModulesTest {
         public String getDescription() {
             return "packages";
         }
+    }
+
+    @Test
+    void noFeatureOfTheCoreRefersToItsRootPackage() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.rotamq.core.*..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.rotamq.core")
+                .because("Node and Shard pass each feature the collaborators that it needs")
+                .check(Production.CLASSES);
+    }
+
+    @Test
+    void theRootOfTheCoreOnlyComposes() {
+        classes()
+                .that()
+                .resideInAPackage("io.rotamq.core")
+                .and()
+                .areTopLevelClasses()
+                .should()
+                .haveNameMatching(
+                        ".*\\.(Node|Shard|ShardPort|Mailbox|Task|Client|Submissions|package-info)")
+                .check(Production.CLASSES);
+    }
+
+    @Test
+    void theWorkerLibraryAndTheToolsKnowNoBrokerModule() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.rotamq.worker..", "io.rotamq.tools..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.rotamq.mqtt..",
+                        "io.rotamq.core..",
+                        "io.rotamq.storage..",
+                        "io.rotamq.cluster..",
+                        "io.rotamq.server..")
+                .check(Production.CLASSES);
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.CreditUpdates.Standing;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
-import io.rotamq.core.cluster.Rooms.Standing;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.link.Carried;
@@ -35,14 +35,14 @@ final class Arrivals {
 
     private final LocalShard home;
     private final Link link;
-    private final Rooms rooms;
+    private final CreditUpdates credits;
     private final Map<String, Publisher> publishers = new HashMap<>();
     private final Map<String, SubscriptionFilter> groups = new HashMap<>();
 
-    Arrivals(LocalShard home, Link link, Rooms rooms) {
+    Arrivals(LocalShard home, Link link, CreditUpdates credits) {
         this.home = home;
         this.link = link;
-        this.rooms = rooms;
+        this.credits = credits;
     }
 
     /** A message for the plain subscribers of this node. */
@@ -102,7 +102,7 @@ final class Arrivals {
             answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
             return;
         }
-        Standing standing = rooms.standing(peer, session, member);
+        Standing standing = credits.standing(peer, session, member);
         standing.of(Ids.process(frame.id()), frame.joined());
         if (frame.view() <= standing.refusedView) {
             answer(peer, frame.id(), Verdict.BUSY, 0);

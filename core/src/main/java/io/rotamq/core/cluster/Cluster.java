@@ -8,6 +8,7 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.session.Routes.Announcer;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -36,7 +37,7 @@ public final class Cluster {
     private final Neighbours neighbours;
     private final Index index;
     private final Announcements announcements;
-    private final RetainedExchange retained;
+    private final RetainedReplication retained;
     private @Nullable SessionFrames sessionFrames;
     private @Nullable OwnerFacts ownerFacts;
     private RuleFacts ruleFacts = RuleFacts.NOBODY;
@@ -62,7 +63,7 @@ public final class Cluster {
         this.index = new Index(ports.node(), peers, neighbours);
         this.announcements = new Announcements(ports.node(), ports.registry());
         node.routes().laneKeeper(this::attend);
-        this.retained = new RetainedExchange(node, peers, ports.link());
+        this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
     }
 
     /** Who takes frames about sessions; before {@link #begin}. */
@@ -289,7 +290,7 @@ public final class Cluster {
         return peers.slot(slot);
     }
 
-    RetainedExchange retained() {
+    public RetainedReplication retained() {
         return retained;
     }
 
@@ -325,6 +326,23 @@ public final class Cluster {
         onEveryShard(crossing -> crossing.dead(peer));
         if (sessionFrames != null) {
             sessionFrames.dead(peer.name());
+        }
+    }
+
+    private final class RetainedHost implements RetainedReplication.Host {
+        @Override
+        public void forEachLivePeer(Consumer<String> action) {
+            live().forEach(peer -> action.accept(peer.name()));
+        }
+
+        @Override
+        public void execute(Runnable action) {
+            node.execute(0, action);
+        }
+
+        @Override
+        public void afterAllShards(Runnable action) {
+            afterAll(0, action);
         }
     }
 
@@ -417,6 +435,11 @@ public final class Cluster {
         void snapshot(List<Registry.Entry> owners, long revision);
 
         void changed(Registry.Change change, long revision);
+
+        /** The node that owns a client's session; null if none does. Any thread. */
+        default @Nullable String ownerNode(String clientId) {
+            return null;
+        }
     }
 
     /** Hears what the registry says of rules of share groups; on the registry's thread. */

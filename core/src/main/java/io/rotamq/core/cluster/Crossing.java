@@ -23,9 +23,9 @@ public final class Crossing {
     private final LocalShard home;
     private final Cluster cluster;
     private final Passages passages;
-    private final ToMembers toMembers;
+    private final RemoteDeliveries deliveries;
     private final ToNodes toNodes;
-    private final Rooms rooms;
+    private final CreditUpdates credits;
     private final Arrivals arrivals;
     private final Lanes lanes;
     private final Evacuation evacuation;
@@ -39,12 +39,12 @@ public final class Crossing {
         ClusterSettings settings = ports.settings();
         Ids ids = new Ids(ports.incarnation(), home.index());
         this.passages = new Passages(home.meter(), settings.ackWait());
-        this.toMembers = new ToMembers(home, ports.link(), ids, passages, settings);
+        this.deliveries = new RemoteDeliveries(home, ports.link(), ids, passages, settings);
         this.toNodes = new ToNodes(home, ports.link(), ids, passages, settings);
-        this.rooms = new Rooms(home, ports.link());
-        this.arrivals = new Arrivals(home, ports.link(), rooms);
-        this.lanes = new Lanes(home, cluster, toMembers, arrivals);
-        this.evacuation = new Evacuation(home, cluster, toMembers);
+        this.credits = new CreditUpdates(home, ports.link());
+        this.arrivals = new Arrivals(home, ports.link(), credits);
+        this.lanes = new Lanes(home, cluster, deliveries, arrivals);
+        this.evacuation = new Evacuation(home, cluster, deliveries);
         this.flushes = new Flushes(home, cluster);
     }
 
@@ -56,11 +56,6 @@ public final class Crossing {
     /** What its acknowledgement waits for; null for nothing. */
     public @Nullable Passage end() {
         return passages.end();
-    }
-
-    /** A retained message, or a removal, of this shard's publishers is for all nodes. */
-    public void retained(Message message, Frame.Version version) {
-        cluster.retained().tell(Frame.Retained.of(message, version, home.now()));
     }
 
     /** Sends a message to the plain subscribers of other nodes, once to each. */
@@ -81,7 +76,7 @@ public final class Crossing {
             long epoch,
             @Nullable Hold hold,
             @Nullable Keep keep) {
-        toMembers.send(member, grant, message, epoch, hold, keep);
+        deliveries.send(member, grant, message, epoch, hold, keep);
     }
 
     /** A credit that was claimed for such a member is not needed. */
@@ -97,7 +92,7 @@ public final class Crossing {
 
     /** A session of this shard can take work, of which others were told otherwise. */
     public void hasRoom(Session session) {
-        rooms.hasRoom(session);
+        credits.hasRoom(session);
     }
 
     /** Runs an action when all has arrived that any node routed before it knew that revision. */
@@ -131,11 +126,11 @@ public final class Crossing {
 
     /** Messages that were sent to other nodes and are not answered. */
     public int open() {
-        return toMembers.open() + toNodes.open();
+        return deliveries.open() + toNodes.open();
     }
 
     public void tick(long now) {
-        toMembers.tick(now);
+        deliveries.tick(now);
         toNodes.tick(now);
         passages.tick(now);
         lanes.tick(now);
@@ -145,7 +140,7 @@ public final class Crossing {
         }
         if (now >= nextRefresh) {
             nextRefresh = now + REFRESH;
-            rooms.refresh();
+            credits.refresh();
             if (isFirst()) {
                 cluster.tick(now);
             }
@@ -165,11 +160,11 @@ public final class Crossing {
     }
 
     void retained(Peer peer, Frame.Retained frame) {
-        cluster.retained().arrived(peer, frame, arrivals.retained(frame));
+        cluster.retained().arrived(peer.name(), frame, arrivals.retained(frame));
     }
 
     void answered(Peer peer, Frame.Answer answer, long order) {
-        if (!toMembers.answered(peer, answer, order)) {
+        if (!deliveries.answered(peer, answer, order)) {
             toNodes.answered(peer, answer);
         }
     }
@@ -180,29 +175,29 @@ public final class Crossing {
 
     void up(Peer peer, long incarnation) {
         peer.answerOwed(cluster.ports().link());
-        toMembers.up(peer, incarnation);
+        deliveries.up(peer, incarnation);
         toNodes.up(peer, incarnation);
-        rooms.up(peer);
+        credits.up(peer);
         if (isFirst()) {
-            cluster.retained().up(peer);
+            cluster.retained().up(peer.name());
         }
     }
 
     void down(Peer peer) {
-        toMembers.down(peer);
+        deliveries.down(peer);
         toNodes.down(peer);
         if (isFirst()) {
-            cluster.retained().down(peer);
+            cluster.retained().down(peer.name());
         }
     }
 
     void dead(Peer peer) {
-        toMembers.dead(peer);
+        deliveries.dead(peer);
         toNodes.dead(peer);
-        rooms.dead(peer);
+        credits.dead(peer);
         lanes.dead(peer);
         if (isFirst()) {
-            cluster.retained().dead(peer);
+            cluster.retained().dead(peer.name());
         }
     }
 }

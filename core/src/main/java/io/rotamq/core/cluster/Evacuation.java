@@ -21,7 +21,7 @@ final class Evacuation {
 
     private final LocalShard home;
     private final Cluster cluster;
-    private final ToMembers toMembers;
+    private final RemoteDeliveries deliveries;
 
     /** They give nothing out until all that is under way is answered, which keeps their order. */
     private final Set<Group> closed = new LinkedHashSet<>();
@@ -31,10 +31,10 @@ final class Evacuation {
     /** So many messages of a group have waited here since then. */
     private record Progress(long pending, long since) {}
 
-    Evacuation(LocalShard home, Cluster cluster, ToMembers toMembers) {
+    Evacuation(LocalShard home, Cluster cluster, RemoteDeliveries deliveries) {
         this.home = home;
         this.cluster = cluster;
-        this.toMembers = toMembers;
+        this.deliveries = deliveries;
     }
 
     /** Gets on with it; true if nothing waits here that another node could have. */
@@ -53,7 +53,7 @@ final class Evacuation {
             }
         }
         for (Group group : List.copyOf(closed)) {
-            if (!toMembers.isUnderWay(group)) {
+            if (!deliveries.isUnderWay(group)) {
                 closed.remove(group);
                 progress.remove(group);
                 redirect(group, cluster.known(nextHeir(group, heirs)));
@@ -72,7 +72,7 @@ final class Evacuation {
                         group,
                         new Progress(group.pending(), home.now()),
                         (before, now) -> now.pending() < before.pending() ? now : before);
-        return home.now() - latest.since() >= PATIENCE && !toMembers.isUnderWay(group);
+        return home.now() - latest.since() >= PATIENCE && !deliveries.isUnderWay(group);
     }
 
     private static String nextHeir(Group group, List<String> heirs) {

@@ -6,6 +6,7 @@ import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Recognition;
+import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +25,7 @@ final class Hearing implements Link.Listener {
     private final LocalNode node;
     private final Index index;
     private final Neighbours neighbours;
-    private final RetainedExchange retained;
+    private final RetainedReplication retained;
     private final Cluster.@Nullable SessionFrames sessionFrames;
 
     Hearing(
@@ -67,9 +68,9 @@ final class Hearing implements Link.Listener {
             }
             case Frame.Retained change -> arrives(peer, change);
             case Frame.RetainedDigest digest ->
-                    node.execute(0, () -> retained.digest(peer, digest));
+                    node.execute(0, () -> retained.digest(peer.name(), digest));
             case Frame.RetainedWanted wanted ->
-                    node.execute(0, () -> retained.wanted(peer, wanted));
+                    node.execute(0, () -> retained.wanted(peer.name(), wanted));
             case Frame.Take _,
                     Frame.Reminder _,
                     Frame.Unclaimed _,

@@ -50,7 +50,7 @@ public final class Lanes {
     private final LocalShard home;
     private final Cluster cluster;
     private final Link link;
-    private final ToMembers toMembers;
+    private final RemoteDeliveries deliveries;
     private final LaneArrivals arrivals;
     private final Map<Group, Tenure> tenures = new LinkedHashMap<>();
 
@@ -60,11 +60,11 @@ public final class Lanes {
     private List<String> nodes = List.of();
     private long rounds;
 
-    Lanes(LocalShard home, Cluster cluster, ToMembers toMembers, Arrivals arrivals) {
+    Lanes(LocalShard home, Cluster cluster, RemoteDeliveries deliveries, Arrivals arrivals) {
         this.home = home;
         this.cluster = cluster;
         this.link = cluster.ports().link();
-        this.toMembers = toMembers;
+        this.deliveries = deliveries;
         this.arrivals = new LaneArrivals(home, link, arrivals);
     }
 
@@ -131,7 +131,7 @@ public final class Lanes {
         RemoteSession there = tenure.there;
         if (there != null) {
             there.peer().lanes().remove(tenure.group.toString(), there);
-            toMembers.redirect(tenure.group);
+            deliveries.redirect(tenure.group);
             there.leave();
             tenure.there = null;
         }
@@ -318,7 +318,7 @@ public final class Lanes {
 
     private boolean isDone(Tenure tenure) {
         return !holds().hasOlder(tenure.group, tenure.keptUntil)
-                && !toMembers.isHolding(tenure.group);
+                && !deliveries.isHolding(tenure.group);
     }
 
     private void tell(Peer asker, Tenure tenure) {

@@ -2,6 +2,7 @@ package io.rotamq.core.cluster;
 
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;
@@ -31,7 +32,7 @@ public interface LocalNode {
     void ended(Group group);
 
     /** Its retained messages. */
-    RetainedTopics retained();
+    RetainedStore retained();
 
     /** The shard that has the session of a client; -1 if there is none. */
     int shardOf(String clientId);

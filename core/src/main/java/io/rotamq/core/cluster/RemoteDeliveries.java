@@ -1,0 +1,288 @@
+package io.rotamq.core.cluster;
+
+import io.rotamq.core.cluster.Departure.Choice;
+import io.rotamq.core.cluster.Departure.ToMember;
+import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.Keep;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Ids;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends messages to members on other nodes and tracks them until they are answered. Unanswered QoS
+ * 2 deliveries, and messages for a peer's per-key queues, are resent to the same process only.
+ * Owned by the sending shard.
+ */
+final class RemoteDeliveries {
+    private final LocalShard home;
+    private final Link link;
+    private final Ids ids;
+    private final Passages passages;
+    private final long timeout;
+    private final Convoys convoys;
+
+    private final DeliveryOutcomes outcomes;
+
+    private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
+
+    /** What is on its way to one peer. */
+    private static final class PeerQueue {
+        final Map<Long, ToMember> recent = new LinkedHashMap<>();
+
+        /** What was not answered in time, or when the stream broke, and is for this peer alone. */
+        final Map<Long, ToMember> doubtful = new LinkedHashMap<>();
+
+        /** What waits for a commit before it may go, and what has to stay behind that. */
+        final Deque<ToMember> gated = new ArrayDeque<>(0);
+
+        boolean up;
+
+        Stream<ToMember> all() {
+            return Stream.of(gated, recent.values(), doubtful.values()).flatMap(Collection::stream);
+        }
+    }
+
+    RemoteDeliveries(
+            LocalShard home, Link link, Ids ids, Passages passages, ClusterSettings settings) {
+        this.home = home;
+        this.link = link;
+        this.convoys = new Convoys(home);
+        this.outcomes = new DeliveryOutcomes(home, convoys);
+        this.ids = ids;
+        this.passages = passages;
+        this.timeout = settings.answerTimeout();
+    }
+
+    /** How many are not answered. */
+    int open() {
+        return queues.values().stream()
+                        .mapToInt(
+                                queue ->
+                                        queue.recent.size()
+                                                + queue.doubtful.size()
+                                                + queue.gated.size())
+                        .sum()
+                + outcomes.returning().size();
+    }
+
+    private PeerQueue queue(Peer peer) {
+        return queues.computeIfAbsent(peer, p -> new PeerQueue());
+    }
+
+    /** The parameters are those of a delivery to a member of this node. */
+    void send(
+            Member member,
+            Grant grant,
+            Message message,
+            long epoch,
+            @Nullable Hold hold,
+            @Nullable Keep keep) {
+        RemoteSession session = (RemoteSession) member.recipient();
+        int qos = grant.qosOf(message);
+        boolean claimed = epoch >= 0 && qos > 0;
+        long view = epoch >= 0 ? epoch : session.window().epoch();
+
+        Archive archive = home.archive();
+        Choice choice = new Choice(member, session, qos, view, claimed);
+        ToMember delivery =
+                new ToMember(
+                        ids.next(),
+                        choice,
+                        message,
+                        hold,
+                        archive == null || qos != 2 ? keep : archive.toBacklog(keep),
+                        home.now());
+        PeerQueue queue = queue(session.peer());
+        if (session.isLanes()) {
+            delivery.after = convoys.joins(member.group(), delivery.id);
+        }
+        passages.departs(delivery, delivery.sentAt);
+        // A publish that is being received is stored behind that note or not at all.
+        boolean waits = journalQos2(delivery) && delivery.passage == null;
+        if (archive == null || (!waits && queue.gated.isEmpty())) {
+            transmit(queue, delivery);
+            return;
+        }
+        queue.gated.add(delivery);
+        archive.journal()
+                .afterCommit(Journal.Action.eitherWay(() -> transmit(queue, queue.gated.remove())));
+    }
+
+    private void transmit(PeerQueue queue, ToMember delivery) {
+        RemoteSession session = delivery.session;
+        if (queue.up
+                && queue.recent.size() < Ids.MOST_OPEN
+                && link.send(session.node(), frame(delivery)) == Link.Sent.QUEUED) {
+            home.meter().count(Counter.CLUSTER_DIRECTED);
+            delivery.incarnation = session.peer().incarnation();
+            queue.recent.put(delivery.id, delivery);
+        } else {
+            session.pause(delivery.view);
+            outcomes.redispatch(delivery);
+        }
+    }
+
+    /**
+     * That a QoS 2 message may have gone to a member is noted in the store before it goes: after a
+     * crash nobody else gets it. False if there is nothing to note.
+     */
+    private boolean journalQos2(ToMember delivery) {
+        Archive archive = home.archive();
+        Keep keep = delivery.keep;
+        if (archive == null || keep == null || delivery.qos != 2) {
+            return false;
+        }
+        archive.begun(keep);
+        home.handOver();
+        return true;
+    }
+
+    private Frame frame(ToMember delivery) {
+        String group = delivery.member.group().toString();
+        Carried message = Carried.of(delivery.message, home.now());
+        if (delivery.session.isLanes()) {
+            return new Frame.Lane(
+                    delivery.id,
+                    group,
+                    delivery.after,
+                    delivery.session.seniority(delivery.message, delivery.hold),
+                    delivery.keep != null,
+                    message);
+        }
+        return new Frame.Directed(
+                delivery.id,
+                group,
+                delivery.session.clientId(),
+                delivery.session.joined(),
+                delivery.view,
+                delivery.isHeld(),
+                delivery.keep != null,
+                message);
+    }
+
+    /** The lanes of a group are not where they were: first all is answered that went there. */
+    void redirect(Group group) {
+        convoys.halt(group);
+    }
+
+    /** Whether it is not known yet where something is that was in the group's lanes. */
+    boolean isHolding(Group group) {
+        return open(group).anyMatch(ToMember::isOfLanes);
+    }
+
+    /** Whether something of the group may still come back. */
+    boolean isUnderWay(Group group) {
+        return open(group).findAny().isPresent();
+    }
+
+    private Stream<ToMember> open(Group group) {
+        return Stream.concat(
+                        queues.values().stream().flatMap(PeerQueue::all),
+                        outcomes.returning().stream())
+                .filter(each -> each.member.group().equals(group));
+    }
+
+    /** False if nothing like that is on its way. */
+    boolean answered(Peer peer, Frame.Answer answer, long order) {
+        PeerQueue queue = queue(peer);
+        ToMember known = queue.recent.remove(answer.id());
+        ToMember delivery = known == null ? queue.doubtful.remove(answer.id()) : known;
+        if (delivery == null) {
+            return false;
+        }
+        outcomes.answered(delivery, answer, order);
+        return true;
+    }
+
+    void tick(long now) {
+        for (PeerQueue queue : queues.values()) {
+            Iterator<ToMember> all = queue.recent.values().iterator();
+            List<ToMember> late = new ArrayList<>(0);
+            while (all.hasNext()) {
+                ToMember first = all.next();
+                if (now - first.sentAt < timeout) {
+                    break;
+                }
+                all.remove();
+                late.add(first);
+            }
+            for (ToMember delivery : late) {
+                delivery.peer.missed();
+                delivery.session.pause(delivery.view);
+                unanswered(queue, delivery);
+            }
+            if (queue.up) {
+                resend(queue, now);
+            }
+        }
+    }
+
+    /** An answer may have found no room: the peer knows the message and repeats it. */
+    private void resend(PeerQueue queue, long now) {
+        for (ToMember delivery : queue.doubtful.values()) {
+            if (now - delivery.sentAt >= timeout) {
+                delivery.sentAt = now;
+                link.send(delivery.peer.name(), frame(delivery));
+            }
+        }
+    }
+
+    private void unanswered(PeerQueue queue, ToMember delivery) {
+        if (outcomes.unanswered(delivery)) {
+            delivery.sentAt = home.now();
+            queue.doubtful.put(delivery.id, delivery);
+        }
+    }
+
+    /** Nothing that was sent arrives any more, and no answer either. */
+    void down(Peer peer) {
+        PeerQueue queue = queue(peer);
+        queue.up = false;
+        List<ToMember> all = new ArrayList<>(queue.recent.values());
+        queue.recent.clear();
+        all.forEach(delivery -> unanswered(queue, delivery));
+    }
+
+    /** There is a stream to a process of the peer. */
+    void up(Peer peer, long incarnation) {
+        down(peer);
+        PeerQueue queue = queue(peer);
+        queue.up = true;
+        for (ToMember delivery : new ArrayList<>(queue.doubtful.values())) {
+            if (delivery.incarnation != incarnation) {
+                queue.doubtful.remove(delivery.id);
+                outcomes.lost(delivery);
+            } else {
+                link.send(peer.name(), frame(delivery));
+            }
+        }
+    }
+
+    /** The peer is not there any more. */
+    void dead(Peer peer) {
+        down(peer);
+        PeerQueue queue = queues.remove(peer);
+        if (queue != null) {
+            queue.doubtful.values().forEach(outcomes::lost);
+        }
+    }
+}

@@ -1,0 +1,343 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.lifecycle.AttachedClient;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Connection;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.share.Brake;
+import io.rotamq.mqtt.Auth;
+import io.rotamq.mqtt.Connack;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Disconnect;
+import io.rotamq.mqtt.MqttException;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Pingreq;
+import io.rotamq.mqtt.Pingresp;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Pubcomp;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Pubrec;
+import io.rotamq.mqtt.Pubrel;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.mqtt.Will;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of one connection: awaiting CONNECT, awaiting its session, connected, closed.
+ * It passes each packet to its handler. Owned by the shard whose loop has the socket.
+ */
+public final class ClientConnection implements AttachedClient {
+    private static final String SECOND_CONNECT = "a second CONNECT on the same connection";
+    private static final String NOT_FOR_SERVERS = "a packet that only servers send";
+    private static final String NO_AUTHENTICATION = "AUTH without an authentication method";
+
+    private final Connection transport;
+    private final EventLoop loop;
+    private final Connections connections;
+    private final SessionLifecycle sessions;
+    private final ConnectHandler connects;
+    private final SubscribeHandler subscribes;
+    private final ConnectionTimer timer;
+
+    /** Set while a session is attached. */
+    private @Nullable ConnectionState state;
+
+    /** Created with the first publish. */
+    private @Nullable PublishHandler publishes;
+
+    /** Packets received while the CONNACK is pending; else null. */
+    private @Nullable Deque<Packet> buffered;
+
+    private boolean closed;
+    private boolean removed;
+
+    ClientConnection(
+            Connection transport,
+            EventLoop loop,
+            Connections connections,
+            SessionLifecycle sessions,
+            ConnectHandler connects,
+            SubscribeHandler subscribes) {
+        this.transport = transport;
+        this.loop = loop;
+        this.connections = connections;
+        this.sessions = sessions;
+        this.connects = connects;
+        this.subscribes = subscribes;
+        this.timer = new ConnectionTimer(loop);
+    }
+
+    public void receive(Packet packet) {
+        if (closed) {
+            return;
+        }
+        timer.received();
+        if (buffered != null) {
+            buffered.add(packet);
+        } else if (state != null) {
+            receive(packet, state);
+        } else if (packet instanceof Connect connect) {
+            connects.connect(connect, this);
+        } else {
+            close();
+        }
+    }
+
+    private void receive(Packet packet, ConnectionState peer) {
+        switch (packet) {
+            case Publish publish -> publishes(peer).receive(publish);
+            case Puback(var id, var code, var _) -> peer.session().puback(id, code);
+            case Pubrec(var id, var code, var _) -> peer.session().pubrec(id, code);
+            case Pubrel pubrel -> publishes(peer).release(pubrel);
+            case Pubcomp pubcomp -> peer.session().pubcomp(pubcomp.packetId());
+            case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, this);
+            case Unsubscribe unsubscribe -> subscribes.unsubscribe(unsubscribe, peer, this);
+            case Pingreq _ -> transport.send(Pingresp.INSTANCE);
+            case Disconnect disconnect -> receiveDisconnect(disconnect, peer);
+            case Connect _ -> violation(ReasonCode.PROTOCOL_ERROR, SECOND_CONNECT);
+            case Auth _ -> violation(ReasonCode.PROTOCOL_ERROR, NO_AUTHENTICATION);
+            default -> violation(ReasonCode.PROTOCOL_ERROR, NOT_FOR_SERVERS);
+        }
+    }
+
+    private PublishHandler publishes(ConnectionState peer) {
+        if (publishes == null) {
+            publishes = connections.publishHandler(this, peer);
+        }
+        return publishes;
+    }
+
+    private void receiveDisconnect(Disconnect disconnect, ConnectionState peer) {
+        long expiry = disconnect.sessionExpiry();
+        if (expiry > 0 && peer.requestedExpiry == 0) {
+            violation(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "the session expiry interval was 0 in CONNECT and cannot be raised");
+            return;
+        }
+        if (expiry >= 0) {
+            peer.session()
+                    .state()
+                    .expiry(Math.min(expiry, loop.settings().sessions().maximumExpiry()));
+        }
+        if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
+            peer.will = null;
+        }
+        close();
+    }
+
+    /** Undecodable input: answers with its reason code and closes [MQTT-4.13.1-1]. */
+    public void failed(MqttException e) {
+        if (closed) {
+            return;
+        }
+        if (state != null) {
+            violation(e.reasonCode(), e.getMessage());
+        } else {
+            connects.malformed(e, this);
+        }
+    }
+
+    /** The outbound buffer has room again. */
+    public void writable() {
+        if (state != null && !closed) {
+            state.session().writable();
+        }
+    }
+
+    /** The socket is closed, by either side, or has moved to another shard. */
+    public void closed() {
+        if (removed) {
+            return;
+        }
+        removed = true;
+        closed = true;
+        detach(false);
+        if (publishes != null) {
+            publishes.closed();
+        }
+        connections.remove(this);
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    Connection transport() {
+        return transport;
+    }
+
+    void startConnectTimeout(Runnable expired) {
+        timer.startConnectTimeout(expired);
+    }
+
+    /** Holds back further packets until {@link #accept}. */
+    void bufferInput() {
+        if (buffered == null) {
+            buffered = new ArrayDeque<>();
+            transport.setReading(false);
+        }
+    }
+
+    /** From now on the session sees this connection's end. */
+    void attach(ConnectionState opened) {
+        timer.cancel();
+        state = opened;
+    }
+
+    /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
+    void accept(Connack connack, Session.Allowance allowance, int keepAliveSeconds) {
+        Session session = Objects.requireNonNull(state).session();
+        Deque<Packet> packets = buffered;
+        buffered = null;
+        if (packets != null) {
+            timer.received();
+            transport.setReading(true);
+        }
+        transport.send(connack);
+        session.attach(transport, allowance);
+        if (keepAliveSeconds > 0 && !closed) {
+            timer.startKeepAlive(keepAliveSeconds * 1_500L, this::keepAliveExpired);
+        }
+        while (packets != null && !packets.isEmpty()) {
+            receive(packets.remove());
+        }
+    }
+
+    private void keepAliveExpired() {
+        loop.meter().count(Counter.KEEP_ALIVE_TIMEOUTS);
+        disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing received for 1.5 times the keep alive");
+    }
+
+    void send(Packet packet) {
+        if (!closed) {
+            transport.send(packet);
+        }
+    }
+
+    /** Replies once any record written after the journal position {@code since} is committed. */
+    void send(Packet packet, long since) {
+        if (loop.storage().written() == since) {
+            send(packet);
+        } else {
+            sendAfterCommit(packet);
+        }
+    }
+
+    /**
+     * Confirms a removal. Even if there was nothing to remove, that may rest on an uncommitted
+     * record.
+     */
+    void confirm(Packet packet, Session session) {
+        if (session.isDurable()) {
+            sendAfterCommit(packet);
+        } else {
+            send(packet);
+        }
+    }
+
+    private void sendAfterCommit(Packet packet) {
+        Journal.Action reply =
+                new Journal.Action() {
+                    @Override
+                    public void committed() {
+                        send(packet);
+                    }
+
+                    @Override
+                    public void failed() {
+                        disconnect(
+                                ReasonCode.UNSPECIFIED_ERROR, "the broker cannot store anything");
+                    }
+                };
+        loop.storage().afterCommit(reply);
+    }
+
+    /** Back-pressure; the keep alive is suspended meanwhile. */
+    void pauseReading() {
+        timer.pause();
+        transport.setReading(false);
+    }
+
+    /** True if the client is no longer throttled. */
+    public boolean relieved(Brake brake) {
+        return publishes == null || publishes.relieved(brake);
+    }
+
+    void resumeReading() {
+        if (!closed && timer.resume()) {
+            transport.setReading(true);
+        }
+    }
+
+    @Override
+    public @Nullable Will will() {
+        return state == null ? null : state.will;
+    }
+
+    void publishUndelayedWill() {
+        ConnectionState peer = state;
+        Will will = will();
+        if (peer != null
+                && will != null
+                && (will.delay() == 0 || peer.session().expiryInterval() == 0)) {
+            peer.will = null;
+            sessions.wills().publish(will, peer.publisher);
+        }
+    }
+
+    /** Disconnects a client that broke the protocol; its will is published. */
+    void violation(ReasonCode reasonCode, String reason) {
+        loop.meter().count(Counter.PROTOCOL_ERRORS);
+        disconnect(reasonCode, reason);
+    }
+
+    @Override
+    public void disconnect(ReasonCode reasonCode, String reason) {
+        sendDisconnect(reasonCode, reason);
+        close();
+    }
+
+    @Override
+    public void takenOver() {
+        sendDisconnect(ReasonCode.SESSION_TAKEN_OVER, "the same client identifier connected again");
+        if (!closed) {
+            closed = true;
+            transport.close();
+        }
+        detach(true);
+    }
+
+    /** Never before the CONNACK [MQTT-3.14.0-1]. */
+    private void sendDisconnect(ReasonCode reasonCode, String reason) {
+        if (state != null && state.isV5() && buffered == null) {
+            send(new Disconnect(reasonCode, -1, Details.reason(reason), null));
+        }
+    }
+
+    void close() {
+        if (!closed) {
+            closed = true;
+            transport.close();
+            detach(false);
+        }
+    }
+
+    private void detach(boolean takenOver) {
+        timer.cancel();
+        ConnectionState peer = state;
+        state = null;
+        if (peer != null) {
+            sessions.disconnected(peer.entry, peer.will, takenOver);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.lifecycle.ClusterSessions;
+import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.BadConnectException;
+import io.rotamq.mqtt.Connack;
+import io.rotamq.mqtt.ConnackProperties;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ConnectProperties;
+import io.rotamq.mqtt.MqttException;
+import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UnsupportedVersionException;
+import io.rotamq.mqtt.Will;
+
+/**
+ * Takes a CONNECT to its CONNACK: validate, authenticate, locate the session, open it, commit.
+ * Owned by one shard.
+ */
+public final class ConnectHandler {
+    private static final String MIGRATING =
+            "the session is on its way from another node: connect again";
+
+    private final EventLoop loop;
+    private final SessionDirectory directory;
+    private final SessionLifecycle sessions;
+    private final Authenticator authenticator;
+    private final Authorizer authorizer;
+    private final ConnectPolicy policy;
+
+    public ConnectHandler(
+            EventLoop loop,
+            SessionDirectory directory,
+            SessionLifecycle sessions,
+            Authenticator authenticator,
+            Authorizer authorizer) {
+        this.loop = loop;
+        this.directory = directory;
+        this.sessions = sessions;
+        this.authenticator = authenticator;
+        this.authorizer = authorizer;
+        this.policy = new ConnectPolicy(loop.settings());
+    }
+
+    void connect(Connect connect, ClientConnection client) {
+        ConnectPolicy.Refusal refusal = policy.check(connect);
+        if (refusal != null) {
+            refuse(connect, client, refusal.reasonCode(), refusal.reason());
+            return;
+        }
+        ConnectionInfo info = client.transport().info();
+        if (authenticator.authenticate(connect, info)
+                instanceof Authenticator.Result.Refused(var code, var reason)) {
+            refuse(connect, client, code, reason);
+            return;
+        }
+        String clientId =
+                connect.clientId().isEmpty() ? directory.newClientId() : connect.clientId();
+        Identity identity = new Identity(clientId, connect.username(), info);
+        Will will = connect.will();
+        String denial =
+                will == null ? null : TopicPermissions.denial(authorizer, identity, will.topic());
+        if (denial != null) {
+            refuse(connect, client, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
+            return;
+        }
+        int shard = directory.claim(clientId, loop.index());
+        ClusterSessions cluster = sessions.cluster();
+        if (shard != loop.index()) {
+            client.closed();
+            client.transport().moveTo(shard, connect);
+        } else if (cluster == null || cluster.owns(clientId)) {
+            open(connect, identity, client, false);
+        } else {
+            acquire(cluster, connect, identity, client);
+        }
+    }
+
+    private void acquire(
+            ClusterSessions cluster, Connect connect, Identity identity, ClientConnection client) {
+        AcquireCallback callback =
+                new AcquireCallback() {
+                    @Override
+                    public void acquired() {
+                        if (!client.isClosed()) {
+                            open(connect, identity, client, true);
+                        }
+                    }
+
+                    @Override
+                    public void refused(String reason) {
+                        if (!client.isClosed()) {
+                            refuse(connect, client, ReasonCode.SERVER_UNAVAILABLE, reason);
+                        }
+                    }
+                };
+        client.bufferInput();
+        client.startConnectTimeout(() -> callback.refused(MIGRATING));
+        cluster.acquire(
+                identity.clientId(),
+                policy.expiry(connect),
+                connect.will(),
+                connect.cleanStart(),
+                callback);
+    }
+
+    /** With {@code acquired}, the session may just have arrived, and be uncommitted. */
+    private void open(
+            Connect connect, Identity identity, ClientConnection client, boolean acquired) {
+        String clientId = identity.clientId();
+        long since = loop.storage().written();
+        long expiry = policy.expiry(connect);
+        boolean isNew = connect.cleanStart() || sessions.find(clientId) == null;
+        ReasonCode noRoom =
+                connect.version().isV5()
+                        ? ReasonCode.QUOTA_EXCEEDED
+                        : ReasonCode.SERVER_UNAVAILABLE;
+        if (expiry > 0 && isNew && !loop.storage().canStore()) {
+            sessions.release(clientId);
+            refuse(connect, client, noRoom, "the disk is nearly full");
+            return;
+        }
+        SessionLifecycle.Opened opened =
+                sessions.open(clientId, connect.cleanStart(), connect.will(), client);
+        if (opened == null) {
+            refuse(connect, client, noRoom, "the sessions take as much memory as they may");
+            return;
+        }
+        ConnectProperties asked = connect.properties();
+        int aliases =
+                Math.min(
+                        asked.topicAliasMaximum(),
+                        loop.settings().protocol().outboundTopicAliasMaximum());
+        client.transport()
+                .established(
+                        connect.version(),
+                        asked.maximumPacketSize(),
+                        aliases,
+                        asked.requestProblemInformation());
+        sessions.connected(opened.entry(), expiry, connect.will());
+        client.attach(new ConnectionState(connect, opened.entry(), identity));
+        Connack connack = policy.connack(connect, opened);
+        if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {
+            acceptAfterCommit(connect, connack, client);
+        } else {
+            accept(connect, connack, client);
+        }
+    }
+
+    private void acceptAfterCommit(Connect connect, Connack connack, ClientConnection client) {
+        client.bufferInput();
+        Journal.Action reply =
+                new Journal.Action() {
+                    @Override
+                    public void committed() {
+                        if (!client.isClosed()) {
+                            accept(connect, connack, client);
+                        }
+                    }
+
+                    @Override
+                    public void failed() {
+                        if (!client.isClosed()) {
+                            sendRefusal(
+                                    client,
+                                    ReasonCode.SERVER_UNAVAILABLE,
+                                    "the broker cannot store sessions");
+                        }
+                    }
+                };
+        loop.storage().afterCommit(reply);
+    }
+
+    private void accept(Connect connect, Connack connack, ClientConnection client) {
+        loop.meter().count(Counter.CONNECTS_ACCEPTED);
+        ConnectProperties asked = connect.properties();
+        client.accept(
+                connack,
+                new Session.Allowance(asked.receiveMaximum(), asked.maximumPacketSize()),
+                policy.keepAlive(connect));
+    }
+
+    /** Undecodable input before a session is open; answered if the client's version allows. */
+    void malformed(MqttException e, ClientConnection client) {
+        loop.meter().count(Counter.PROTOCOL_ERRORS);
+        ProtocolVersion version =
+                switch (e) {
+                    case UnsupportedVersionException unsupported -> unsupported.answerVersion();
+                    case BadConnectException bad -> bad.version();
+                    default -> null;
+                };
+        if (version != null && (version.isV5() || e instanceof UnsupportedVersionException)) {
+            client.transport().established(version, Long.MAX_VALUE, 0, true);
+            sendRefusal(client, e.reasonCode(), e.getMessage());
+        } else {
+            client.close();
+        }
+    }
+
+    private void refuse(Connect connect, ClientConnection client, ReasonCode code, String reason) {
+        client.transport()
+                .established(connect.version(), connect.properties().maximumPacketSize(), 0, true);
+        sendRefusal(client, code, reason);
+    }
+
+    private void sendRefusal(ClientConnection client, ReasonCode code, String reason) {
+        loop.meter().count(Counter.CONNECTS_REFUSED);
+        client.send(new Connack(false, code, ConnackProperties.reason(reason)));
+        client.close();
+    }
+}

@@ -1,0 +1,142 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.Connack;
+import io.rotamq.mqtt.ConnackProperties;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Checks a CONNECT against the settings, and derives the terms that the CONNACK announces. */
+final class ConnectPolicy {
+    private final CoreSettings settings;
+
+    ConnectPolicy(CoreSettings settings) {
+        this.settings = settings;
+    }
+
+    record Refusal(ReasonCode reasonCode, String reason) {}
+
+    /** The granted Session Expiry Interval, in seconds. */
+    long expiry(Connect connect) {
+        long cap = settings.sessions().maximumExpiry();
+        return Math.min(connect.properties().sessionExpiry(), cap);
+    }
+
+    @Nullable Refusal check(Connect connect) {
+        CoreSettings.Protocol protocol = settings.protocol();
+        if (connect.properties().authenticationMethod() != null) {
+            return new Refusal(
+                    ReasonCode.BAD_AUTHENTICATION_METHOD,
+                    "enhanced authentication is not supported: connect without a method");
+        }
+        if (connect.clientId().isEmpty() && !connect.version().isV5() && !connect.cleanStart()) {
+            return new Refusal(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "an empty client identifier needs a clean session");
+        }
+        Refusal ofName = checkName(connect.clientId(), protocol);
+        if (ofName != null) {
+            return ofName;
+        }
+        Will will = connect.will();
+        return will == null ? null : check(will, protocol);
+    }
+
+    private @Nullable Refusal checkName(String clientId, CoreSettings.Protocol protocol) {
+        int longest = settings.limits().maximumClientIdLength();
+        if (clientId.length() > longest
+                || clientId.getBytes(StandardCharsets.UTF_8).length > longest) {
+            return new Refusal(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "client identifiers may have up to " + longest + " bytes");
+        }
+        Pattern allowed = protocol.clientIdPattern();
+        return allowed == null || clientId.isEmpty() || allowed.matcher(clientId).matches()
+                ? null
+                : new Refusal(
+                        ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                        "client identifiers have to match " + allowed.pattern());
+    }
+
+    private static @Nullable Refusal check(Will will, CoreSettings.Protocol protocol) {
+        if (will.qos() > protocol.maximumQos()) {
+            return new Refusal(
+                    ReasonCode.QOS_NOT_SUPPORTED,
+                    "the highest QoS of a will is " + protocol.maximumQos());
+        }
+        if (will.retain() && !protocol.retainAvailable()) {
+            return new Refusal(
+                    ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are not available");
+        }
+        return null;
+    }
+
+    /** The granted keep alive, in seconds. */
+    int keepAlive(Connect connect) {
+        CoreSettings.Protocol protocol = settings.protocol();
+        if (!connect.version().isV5()) {
+            return connect.keepAlive();
+        }
+        if (protocol.serverKeepAlive() > 0) {
+            return protocol.serverKeepAlive();
+        }
+        int longest = protocol.maximumKeepAlive();
+        boolean tooLong =
+                longest > 0 && (connect.keepAlive() == 0 || connect.keepAlive() > longest);
+        return tooLong ? longest : connect.keepAlive();
+    }
+
+    Connack connack(Connect connect, SessionLifecycle.Opened opened) {
+        if (!connect.version().isV5()) {
+            return new Connack(opened.present(), ReasonCode.SUCCESS, ConnackProperties.NONE);
+        }
+        CoreSettings.Protocol protocol = settings.protocol();
+        ConnackProperties.Builder properties =
+                ConnackProperties.builder()
+                        .receiveMaximum(protocol.receiveMaximum())
+                        .maximumPacketSize(protocol.maximumPacketSize())
+                        .topicAliasMaximum(protocol.topicAliasMaximum());
+        Session session = opened.entry().session();
+        if (connect.clientId().isEmpty()) {
+            properties.assignedClientId(session.clientId());
+        }
+        if (session.expiryInterval() != connect.properties().sessionExpiry()) {
+            properties.sessionExpiry(session.expiryInterval());
+        }
+        int keepAlive = keepAlive(connect);
+        if (keepAlive != connect.keepAlive()) {
+            properties.serverKeepAlive(keepAlive);
+        }
+        announceLimits(properties, protocol);
+        String response = protocol.responseInformation();
+        if (response != null && connect.properties().requestResponseInformation()) {
+            properties.responseInformation(response.replace("%c", session.clientId()));
+        }
+        return new Connack(opened.present(), ReasonCode.SUCCESS, properties.build());
+    }
+
+    private void announceLimits(
+            ConnackProperties.Builder properties, CoreSettings.Protocol protocol) {
+        if (protocol.maximumQos() < 2) {
+            properties.maximumQos(protocol.maximumQos());
+        }
+        if (!protocol.retainAvailable()) {
+            properties.retainAvailable(false);
+        }
+        if (!protocol.wildcardsAvailable()) {
+            properties.wildcardSubscriptionAvailable(false);
+        }
+        if (!protocol.identifiersAvailable()) {
+            properties.subscriptionIdsAvailable(false);
+        }
+        if (!settings.sharing().enabled()) {
+            properties.sharedSubscriptionAvailable(false);
+        }
+    }
+}

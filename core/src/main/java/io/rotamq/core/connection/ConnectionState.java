@@ -1,0 +1,40 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.Will;
+import org.jspecify.annotations.Nullable;
+
+/** The terms of an accepted CONNECT. Owned by the connection's shard. */
+final class ConnectionState {
+    final ProtocolVersion version;
+    final SessionEntry entry;
+    final Identity identity;
+    final Publisher publisher;
+
+    /** The Session Expiry Interval of the CONNECT, in seconds. */
+    final long requestedExpiry;
+
+    @Nullable Will will;
+
+    ConnectionState(Connect connect, SessionEntry entry, Identity identity) {
+        this.version = connect.version();
+        this.entry = entry;
+        this.identity = identity;
+        this.publisher = new Publisher(entry.clientId());
+        this.requestedExpiry = connect.properties().sessionExpiry();
+        this.will = connect.will();
+    }
+
+    Session session() {
+        return entry.session();
+    }
+
+    boolean isV5() {
+        return version.isV5();
+    }
+}

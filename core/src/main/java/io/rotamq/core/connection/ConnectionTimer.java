@@ -1,0 +1,64 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.loop.Timers.Timer;
+import org.jspecify.annotations.Nullable;
+
+/** A connection's one deadline: the connect timeout, then the keep alive. Owned by its shard. */
+final class ConnectionTimer {
+    private final EventLoop loop;
+    private @Nullable Timer timer;
+    private long lastReceived;
+    private boolean paused;
+
+    ConnectionTimer(EventLoop loop) {
+        this.loop = loop;
+    }
+
+    void startConnectTimeout(Runnable expired) {
+        cancel();
+        timer = loop.schedule(loop.now() + loop.settings().limits().connectTimeout(), expired);
+    }
+
+    /** The deadline is checked when due, not moved with each packet [MQTT-3.1.2-22]. */
+    void startKeepAlive(long millis, Runnable expired) {
+        timer = loop.schedule(lastReceived + millis, () -> check(millis, expired));
+    }
+
+    private void check(long millis, Runnable expired) {
+        if (paused) {
+            received();
+        }
+        if (loop.now() - lastReceived >= millis) {
+            expired.run();
+        } else {
+            startKeepAlive(millis, expired);
+        }
+    }
+
+    void received() {
+        lastReceived = loop.now();
+    }
+
+    /** Time in which the broker does not read does not count against the client. */
+    void pause() {
+        paused = true;
+    }
+
+    /** False if it was not paused. */
+    boolean resume() {
+        if (!paused) {
+            return false;
+        }
+        paused = false;
+        received();
+        return true;
+    }
+
+    void cancel() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+}

@@ -1,0 +1,300 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.publish.AckQueue;
+import io.rotamq.core.publish.PendingCommit;
+import io.rotamq.core.publish.PublishPipeline;
+import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.publish.ThrottledPublishers;
+import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.share.Brake;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Pubcomp;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Pubrec;
+import io.rotamq.mqtt.Pubrel;
+import io.rotamq.mqtt.ReasonCode;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The inbound QoS flows of one connection: quota, authorization and acknowledgements. Owned by its
+ * shard.
+ */
+final class PublishHandler implements ThrottledPublishers.Throttled {
+    private static final int LAST_IDENTIFIER = 65_535;
+
+    private final ClientConnection client;
+    private final ConnectionState peer;
+    private final EventLoop loop;
+    private final PublishPipeline pipeline;
+    private final ThrottledPublishers throttled;
+    private final Authorizer authorizer;
+    private final AckQueue acks = new AckQueue(this::send);
+    private final Runnable onSettled = this::settled;
+
+    /** Back-pressure from QoS 0 publishes, which have no acknowledgement to withhold. */
+    private final Set<Brake> qos0Brakes = new HashSet<>(0);
+
+    /** Identifiers of the QoS 2 exchanges begun or repeated on this connection. */
+    private final BitSet exchanges = new BitSet(0);
+
+    /** QoS 1 and 2 publishes that count against the Receive Maximum. */
+    private int unfinished;
+
+    PublishHandler(
+            ClientConnection client,
+            ConnectionState peer,
+            EventLoop loop,
+            PublishPipeline pipeline,
+            ThrottledPublishers throttled,
+            Authorizer authorizer) {
+        this.client = client;
+        this.peer = peer;
+        this.loop = loop;
+        this.pipeline = pipeline;
+        this.throttled = throttled;
+        this.authorizer = authorizer;
+    }
+
+    void receive(Publish publish) {
+        if (!isSupported(publish)) {
+            return;
+        }
+        if (publish.qos() > 0 && !takeQuota(publish)) {
+            client.violation(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "more unfinished publishes than the Receive Maximum of " + receiveMaximum());
+            return;
+        }
+        if (publish.qos() == 2 && peer.session().state().owns(publish.packetId())) {
+            repeated(publish);
+            return;
+        }
+        loop.meter().count(Counter.PUBLISHES_RECEIVED);
+        loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
+        String denial = TopicPermissions.denial(authorizer, peer.identity, publish.topic());
+        if (denial != null) {
+            loop.meter().drop(DropReason.NOT_AUTHORIZED);
+            reject(publish, ReasonCode.NOT_AUTHORIZED, denial);
+            return;
+        }
+        boolean storesPacketId = publish.qos() == 2 && peer.session().isDurable();
+        switch (pipeline.publish(publish, peer.publisher, storesPacketId)) {
+            case Accepted accepted -> accepted(publish, accepted);
+            case Refused refused -> refused(publish, refused);
+        }
+    }
+
+    /** PUBREL [MQTT-4.3.3-11]. */
+    void release(Pubrel pubrel) {
+        int id = pubrel.packetId();
+        peer.entry.commits().release(id);
+        boolean known = peer.session().state().release(id);
+        finishExchange(id);
+        ReasonCode code = known ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
+        client.confirm(new Pubcomp(id, code, Details.NONE), peer.session());
+    }
+
+    void closed() {
+        throttled.remove(this);
+    }
+
+    private boolean isSupported(Publish publish) {
+        CoreSettings.Protocol protocol = loop.settings().protocol();
+        if (publish.qos() > protocol.maximumQos()) {
+            client.violation(
+                    ReasonCode.QOS_NOT_SUPPORTED, "the highest QoS is " + protocol.maximumQos());
+            return false;
+        }
+        if (publish.retain() && !protocol.retainAvailable()) {
+            client.violation(
+                    ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are not available");
+            return false;
+        }
+        return true;
+    }
+
+    private int receiveMaximum() {
+        return loop.settings().protocol().receiveMaximum();
+    }
+
+    /** False if an MQTT 5 client exceeds the Receive Maximum [MQTT-3.3.4-9]. */
+    private boolean takeQuota(Publish publish) {
+        if (publish.qos() == 2 && exchanges.get(publish.packetId())) {
+            return true;
+        }
+        if (peer.isV5() && unfinished >= receiveMaximum()) {
+            return false;
+        }
+        unfinished++;
+        if (publish.qos() == 2) {
+            exchanges.set(publish.packetId());
+        }
+        return true;
+    }
+
+    private void finishExchange(int packetId) {
+        if (exchanges.get(packetId)) {
+            exchanges.clear(packetId);
+            unfinished--;
+        }
+    }
+
+    /** A repeated QoS 2 PUBLISH is acknowledged but not routed again [MQTT-4.3.3-10]. */
+    private void repeated(Publish publish) {
+        PendingCommit commit = peer.entry.commits().find(publish.packetId());
+        if (commit != null) {
+            // Its listener may belong to an earlier connection.
+            commit.onSettled(onSettled);
+        }
+        acknowledge(publish, Accepted.of(true, List.of(), commit, null));
+    }
+
+    private void accepted(Publish publish, Accepted accepted) {
+        if (publish.qos() == 0) {
+            if (!accepted.brakes().isEmpty() && onlyPublishes()) {
+                qos0Brakes.addAll(accepted.brakes());
+                throttled.add(this);
+                client.pauseReading();
+            }
+            return;
+        }
+        if (publish.qos() == 2) {
+            peer.session().state().own(publish.packetId());
+        }
+        PendingCommit commit = accepted.commit();
+        if (commit != null) {
+            commit.orderAfter(peer.entry.commits());
+            if (publish.qos() == 2 && peer.session().isDurable()) {
+                commit.storePacketId(publish.packetId());
+            }
+            commit.onSettled(onSettled);
+            commit.submit();
+        }
+        if (accepted.remoteAcks() != null) {
+            accepted.remoteAcks().waits(onSettled);
+        }
+        acknowledge(publish, accepted);
+    }
+
+    private void refused(Publish publish, Refused refused) {
+        loop.meter().drop(refused.dropReason());
+        if (refused.dropReason() == DropReason.STORAGE && publish.qos() > 0 && !peer.isV5()) {
+            // It must be neither acknowledged nor left unanswered.
+            client.disconnect(ReasonCode.QUOTA_EXCEEDED, refused.reason());
+        } else {
+            reject(publish, ReasonCode.QUOTA_EXCEEDED, refused.reason());
+        }
+    }
+
+    /** MQTT 3 has no negative acknowledgement, so there it is a positive one. */
+    private void reject(Publish publish, ReasonCode code, String reason) {
+        if (publish.qos() == 0) {
+            return;
+        }
+        if (peer.isV5()) {
+            acks.acknowledge(reply(publish, code, Details.reason(reason)), Accepted.COMPLETE);
+            return;
+        }
+        if (publish.qos() == 2) {
+            peer.session().state().recordOwned(publish.packetId());
+        }
+        acknowledge(publish, Accepted.COMPLETE);
+    }
+
+    private static Packet reply(Publish publish, ReasonCode code, Details details) {
+        int id = publish.packetId();
+        return publish.qos() == 1 ? new Puback(id, code, details) : new Pubrec(id, code, details);
+    }
+
+    private void acknowledge(Publish publish, Accepted accepted) {
+        ReasonCode code =
+                accepted.matched() || !peer.isV5()
+                        ? ReasonCode.SUCCESS
+                        : ReasonCode.NO_MATCHING_SUBSCRIBERS;
+        if (!acks.acknowledge(reply(publish, code, Details.NONE), accepted)) {
+            return;
+        }
+        if (!accepted.brakes().isEmpty()
+                || (accepted.commit() == null && accepted.remoteAcks() == null)) {
+            loop.meter().count(Counter.ACKS_WITHHELD);
+            throttled.add(this);
+        }
+        // MQTT 3 has no Receive Maximum to bound the withheld acknowledgements.
+        if (acks.size() >= receiveMaximum() && !peer.isV5() && onlyPublishes()) {
+            client.pauseReading();
+        } else if (acks.size() > LAST_IDENTIFIER) {
+            client.violation(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "more unacknowledged publishes than there are packet identifiers");
+        }
+    }
+
+    /** Only then is it safe to stop reading: a consumer's acknowledgements must get through. */
+    private boolean onlyPublishes() {
+        Session session = peer.session();
+        return session.subscriptions().isEmpty()
+                && session.inflight() == 0
+                && session.queued() == 0;
+    }
+
+    @Override
+    public boolean relieved(Brake brake) {
+        qos0Brakes.remove(brake);
+        qos0Brakes.removeIf(other -> !other.isOn());
+        return resume();
+    }
+
+    private void settled() {
+        if (resume()) {
+            throttled.remove(this);
+        }
+    }
+
+    /** Sends the due acknowledgements; true if the client is no longer throttled. */
+    private boolean resume() {
+        boolean free = acks.release() && qos0Brakes.isEmpty();
+        if (free) {
+            client.resumeReading();
+        }
+        return free;
+    }
+
+    private void send(Packet packet, boolean storeFailed) {
+        if (storeFailed) {
+            sendFailure(packet);
+            return;
+        }
+        if (packet instanceof Puback) {
+            unfinished--;
+        } else if (packet instanceof Pubrec pubrec && pubrec.reasonCode().isError()) {
+            finishExchange(pubrec.packetId());
+        }
+        client.send(packet);
+    }
+
+    /** The store failed before the commit. An MQTT 3 client can only be disconnected. */
+    private void sendFailure(Packet packet) {
+        loop.meter().drop(DropReason.STORAGE);
+        String reason = Refused.STORE_FAILED.reason();
+        if (!peer.isV5()) {
+            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, reason);
+        } else if (packet instanceof Pubrec(var id, var _, var _)) {
+            peer.session().state().disown(id);
+            send(new Pubrec(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);
+        } else if (packet instanceof Puback(var id, var _, var _)) {
+            send(new Puback(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);
+        }
+    }
+}

@@ -1,0 +1,331 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscribed;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Suback;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.mqtt.Unsuback;
+import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.mqtt.UserProperty;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Handles SUBSCRIBE and UNSUBSCRIBE. Owned by one shard. */
+public final class SubscribeHandler {
+    private static final List<ReasonCode> GRANTED =
+            List.of(ReasonCode.SUCCESS, ReasonCode.GRANTED_QOS_1, ReasonCode.GRANTED_QOS_2);
+
+    /** User property of SUBSCRIBE, repeated: routing keys that the client takes. */
+    private static final String KEY_FILTER = "key-filter";
+
+    private static final int MOST_GLOBS = 100;
+    private static final int LONGEST_GLOBS = 1_024;
+    private static final String TOO_MANY_GLOBS =
+            "no more than " + MOST_GLOBS + " key filters with " + LONGEST_GLOBS + " characters";
+    private static final String NEEDS_ACKNOWLEDGEMENTS =
+            "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
+
+    private final EventLoop loop;
+    private final Routes routes;
+    private final RetainedStore retained;
+    private final Authorizer authorizer;
+    private final @Nullable Cluster cluster;
+
+    public SubscribeHandler(
+            EventLoop loop,
+            Routes routes,
+            RetainedStore retained,
+            Authorizer authorizer,
+            @Nullable Cluster cluster) {
+        this.loop = loop;
+        this.routes = routes;
+        this.retained = retained;
+        this.authorizer = authorizer;
+        this.cluster = cluster;
+    }
+
+    /** Several filters act like consecutive SUBSCRIBEs with one SUBACK [MQTT-3.8.4-5]. */
+    void subscribe(Subscribe subscribe, ConnectionState peer, ClientConnection client) {
+        if (peer.isV5() && isViolation(subscribe, client)) {
+            return;
+        }
+        // A message acknowledged before this SUBSCRIBE must not match it, except as a retained one.
+        loop.catchUp();
+        if (client.isClosed()) {
+            return;
+        }
+        long since = loop.storage().written();
+        List<ReasonCode> codes = new ArrayList<>(subscribe.requests().size());
+        List<Subscription> replays = new ArrayList<>(0);
+        String problem = null;
+        KeyFilter keys = keyFilter(subscribe);
+        for (SubscribeRequest request : subscribe.requests()) {
+            Grantable grantable = examine(request, peer);
+            Answer answer =
+                    switch (grantable) {
+                        case Refused(var code, var reason) -> new Answer(code, reason);
+                        case Granted(var filter) when filter.isShared() ->
+                                join(filter, request, subscribe.subscriptionId(), peer, keys);
+                        case Granted(var filter) ->
+                                grant(filter, request, subscribe.subscriptionId(), peer, replays);
+                    };
+            codes.add(answer.code());
+            problem = problem == null ? answer.problem() : problem;
+        }
+        Details details = problem == null ? Details.NONE : Details.reason(problem);
+        Suback suback = new Suback(subscribe.packetId(), codes, details);
+        if (peer.session().isDurable()) {
+            // That they are owed is on record before the client is told that it has subscribed.
+            replay(replays, peer.session());
+            acknowledge(subscribe, suback, since, client, peer);
+        } else {
+            acknowledge(subscribe, suback, since, client, peer);
+            replay(replays, peer.session());
+        }
+    }
+
+    /** On one node of several not before the others can know of the subscriptions. */
+    private void acknowledge(
+            Subscribe subscribe,
+            Suback suback,
+            long since,
+            ClientConnection client,
+            ConnectionState peer) {
+
+        if (cluster == null) {
+            client.send(suback, since);
+            return;
+        }
+        List<SubscriptionFilter> granted = granted(subscribe, suback.reasonCodes());
+        String clientId = peer.session().clientId();
+        DeferredSuback.send(loop, cluster, clientId, granted, () -> client.send(suback, since));
+    }
+
+    private void replay(List<Subscription> subscriptions, Session session) {
+        for (Subscription subscription : subscriptions) {
+            TopicFilter filter = subscription.filter().filter();
+            session.replay(subscription, retained.matching(filter));
+        }
+    }
+
+    private static List<SubscriptionFilter> granted(Subscribe subscribe, List<ReasonCode> codes) {
+        List<SubscriptionFilter> granted = new ArrayList<>(codes.size());
+        for (int i = 0; i < codes.size(); i++) {
+            String text = subscribe.requests().get(i).filter();
+            SubscriptionFilter filter = SubscriptionFilter.parse(text);
+            if (filter != null && !codes.get(i).isError()) {
+                granted.add(filter);
+            }
+        }
+        return granted;
+    }
+
+    /** Several filters act like consecutive UNSUBSCRIBEs with one UNSUBACK [MQTT-3.10.4-6]. */
+    void unsubscribe(Unsubscribe unsubscribe, ConnectionState peer, ClientConnection client) {
+        // What groups chose this client for before is sent to it, and not given back one by one.
+        loop.catchUp();
+        if (client.isClosed()) {
+            return;
+        }
+        List<ReasonCode> codes = new ArrayList<>(unsubscribe.filters().size());
+        for (String text : unsubscribe.filters()) {
+            SubscriptionFilter filter = SubscriptionFilter.parse(text);
+            if (filter == null) {
+                codes.add(ReasonCode.TOPIC_FILTER_INVALID);
+            } else if (peer.session().unsubscribe(filter)) {
+                codes.add(ReasonCode.SUCCESS);
+            } else {
+                codes.add(ReasonCode.NO_SUBSCRIPTION_EXISTED);
+            }
+        }
+        Unsuback unsuback = new Unsuback(unsubscribe.packetId(), codes, Details.NONE);
+        client.confirm(unsuback, peer.session());
+    }
+
+    /** What SUBACK says about one filter. */
+    private record Answer(ReasonCode code, @Nullable String problem) {
+        static final Answer EXHAUSTED =
+                new Answer(
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "too many long filters, or no memory for subscriptions");
+    }
+
+    private sealed interface Grantable {}
+
+    private record Granted(SubscriptionFilter filter) implements Grantable {}
+
+    private record Refused(ReasonCode code, String reason) implements Grantable {}
+
+    /** What an MQTT 5 client may not even ask for closes the connection. */
+    private boolean isViolation(Subscribe subscribe, ClientConnection client) {
+        CoreSettings.Protocol protocol = loop.settings().protocol();
+        if (subscribe.subscriptionId() > 0 && !protocol.identifiersAvailable()) {
+            client.violation(
+                    ReasonCode.SUBSCRIPTION_IDENTIFIERS_NOT_SUPPORTED,
+                    "subscription identifiers are not available");
+            return true;
+        }
+        for (SubscribeRequest request : subscribe.requests()) {
+            SubscriptionFilter filter = SubscriptionFilter.parse(request.filter());
+            if (filter != null && isViolation(filter, request, client)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isViolation(
+            SubscriptionFilter filter, SubscribeRequest request, ClientConnection client) {
+        if (filter.isShared() && request.noLocal()) {
+            client.violation(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "No Local cannot be combined with a shared subscription: " + request.filter());
+            return true;
+        }
+        if (filter.isShared() && !loop.settings().sharing().enabled()) {
+            client.violation(
+                    ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED,
+                    "shared subscriptions are not available: " + request.filter());
+            return true;
+        }
+        if (filter.filter().hasWildcard() && !loop.settings().protocol().wildcardsAvailable()) {
+            client.violation(
+                    ReasonCode.WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED,
+                    "wildcard subscriptions are not available: " + request.filter());
+            return true;
+        }
+        return false;
+    }
+
+    private Grantable examine(SubscribeRequest request, ConnectionState peer) {
+        SubscriptionFilter filter = SubscriptionFilter.parse(request.filter());
+        if (filter == null) {
+            return new Refused(
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    "not a valid topic filter: " + shortened(request.filter()));
+        }
+        if (filter.isShared() && !loop.settings().sharing().enabled()) {
+            return new Refused(
+                    ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED,
+                    "shared subscriptions are not available");
+        }
+        if (filter.filter().hasWildcard() && !loop.settings().protocol().wildcardsAvailable()) {
+            return new Refused(
+                    ReasonCode.WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED,
+                    "wildcard subscriptions are not available");
+        }
+        int maximum = loop.settings().limits().maximumSubscriptions();
+        Session session = peer.session();
+        if (session.subscription(filter) == null && session.subscriptions().size() >= maximum) {
+            return new Refused(
+                    ReasonCode.QUOTA_EXCEEDED, "no more than " + maximum + " subscriptions");
+        }
+        if (session.isDurable() && !loop.storage().canStore()) {
+            return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
+        }
+        Decision decision = authorizer.subscribe(peer.identity, filter.filter());
+        if (decision instanceof Decision.Denied(var reason)) {
+            return new Refused(ReasonCode.NOT_AUTHORIZED, reason);
+        }
+        return new Granted(filter);
+    }
+
+    /**
+     * Which routing keys the client takes in {@code key_shared} groups; null if it says too much.
+     */
+    private static @Nullable KeyFilter keyFilter(Subscribe subscribe) {
+        List<String> globs = new ArrayList<>(0);
+        int length = 0;
+        for (UserProperty property : subscribe.userProperties()) {
+            if (property.name().equals(KEY_FILTER)) {
+                globs.add(property.value());
+                length += property.value().length();
+            }
+        }
+        boolean tooMuch = globs.size() > MOST_GLOBS || length > LONGEST_GLOBS;
+        return tooMuch ? null : KeyFilter.of(globs);
+    }
+
+    /** Makes the session a member of a group, as far as the rules of the group allow. */
+    private Answer join(
+            SubscriptionFilter filter,
+            SubscribeRequest request,
+            int identifier,
+            ConnectionState peer,
+            @Nullable KeyFilter keys) {
+        int qos = grantedQos(request);
+        if (keys == null) {
+            return new Answer(ReasonCode.QUOTA_EXCEEDED, TOO_MANY_GLOBS);
+        }
+        GroupSettings rules = routes.settingsOf(filter);
+        StrategyName strategy = rules.choice().strategy();
+        if (strategy == StrategyName.KEY_SHARED && qos == 0) {
+            return new Answer(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
+        }
+        return switch (peer.session().subscribe(filter, request, qos, identifier, keys)) {
+            case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
+            case EXHAUSTED -> Answer.EXHAUSTED;
+            case GROUP_FULL -> {
+                String reason =
+                        strategy == StrategyName.EXCLUSIVE
+                                ? "the group is exclusive and has its member"
+                                : "the group has as many members as it may: "
+                                        + rules.maximumMembers();
+                yield new Answer(ReasonCode.QUOTA_EXCEEDED, reason);
+            }
+        };
+    }
+
+    private int grantedQos(SubscribeRequest request) {
+        return Math.min(request.qos(), loop.settings().protocol().maximumQos());
+    }
+
+    private Answer grant(
+            SubscriptionFilter filter,
+            SubscribeRequest request,
+            int identifier,
+            ConnectionState peer,
+            List<Subscription> replays) {
+        Session session = peer.session();
+        int qos = grantedQos(request);
+        Subscribed outcome =
+                session.subscribe(filter, request, qos, identifier, KeyFilter.EVERY_KEY);
+        if (outcome == Subscribed.EXHAUSTED) {
+            return Answer.EXHAUSTED;
+        }
+        boolean isNew = outcome == Subscribed.NEW;
+        Subscription subscription = session.subscription(filter);
+        if (subscription != null && replaysRetained(filter, request, isNew)) {
+            replays.add(subscription);
+        }
+        return new Answer(GRANTED.get(qos), null);
+    }
+
+    /** A shared subscription never does [MQTT-4.8.2]; else as Retain Handling says. */
+    private static boolean replaysRetained(
+            SubscriptionFilter filter, SubscribeRequest request, boolean isNew) {
+        return !filter.isShared()
+                && (request.retainHandling() == 0 || (request.retainHandling() == 1 && isNew));
+    }
+
+    private static String shortened(String text) {
+        return text.length() <= 100 ? text : text.substring(0, 100) + "…";
+    }
+}

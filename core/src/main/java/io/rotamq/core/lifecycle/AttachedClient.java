@@ -1,0 +1,17 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import org.jspecify.annotations.Nullable;
+
+/** The connection that is attached to a session. */
+public interface AttachedClient {
+    /** The will to publish if the connection is lost. */
+    @Nullable Will will();
+
+    /** Closes the connection because the same client connected again [MQTT-3.1.4-3]. */
+    void takenOver();
+
+    /** Closes the connection, telling an MQTT 5 client why. */
+    void disconnect(ReasonCode reasonCode, String reason);
+}

@@ -1,0 +1,130 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.ClusterSessions.Registration;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.publish.SessionCommits;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.Will;
+import org.jspecify.annotations.Nullable;
+
+/** A session with its connection, delayed will, timers and ownership. Owned by its shard. */
+public final class SessionEntry {
+    private final Session session;
+    private final SessionCommits commits;
+
+    @Nullable AttachedClient client;
+    @Nullable Will pendingWill;
+    @Nullable Timer willTimer;
+    @Nullable Timer expiryTimer;
+
+    /** Set during a takeover, when the client identifier must stay with this shard. */
+    boolean keepsClientId;
+
+    private @Nullable Registration registration;
+    private @Nullable Runnable deferredWillClaim;
+    private boolean superseded;
+
+    SessionEntry(Session session) {
+        this.session = session;
+        this.commits = new SessionCommits(session);
+    }
+
+    public Session session() {
+        return session;
+    }
+
+    public String clientId() {
+        return session.clientId();
+    }
+
+    public SessionCommits commits() {
+        return commits;
+    }
+
+    /** Null while offline. */
+    public @Nullable AttachedClient client() {
+        return client;
+    }
+
+    /** The will to publish if this node is lost. */
+    public @Nullable Will will() {
+        return client == null ? pendingWill : client.will();
+    }
+
+    /** The will whose delay is running. */
+    public @Nullable Will pendingWill() {
+        return pendingWill;
+    }
+
+    /** Cancels the delayed will and returns it. */
+    public @Nullable Will takePendingWill() {
+        Will will = pendingWill;
+        pendingWill = null;
+        cancelWillTimer();
+        return will;
+    }
+
+    void cancelWillTimer() {
+        if (willTimer != null) {
+            willTimer.cancel();
+            willTimer = null;
+        }
+    }
+
+    void cancelExpiry() {
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
+            expiryTimer = null;
+        }
+    }
+
+    /** Whether it has neither a connection nor a timer. */
+    public boolean isIdle() {
+        return client == null && expiryTimer == null && willTimer == null;
+    }
+
+    /** Wall-clock milliseconds, or {@link SessionRecord#CONNECTED}. */
+    long offlineSince() {
+        return session.state().record().away();
+    }
+
+    /** Whether another node may have a copy of the session. */
+    public Custody custody() {
+        return session.state().record().custody();
+    }
+
+    public void custody(Custody custody) {
+        session.relocation().custody(custody, pendingWill);
+    }
+
+    /** Null on a standalone node, and for a recovered session until the registry answers. */
+    public @Nullable Registration registration() {
+        return registration;
+    }
+
+    public void registration(@Nullable Registration current) {
+        registration = current;
+    }
+
+    /** Keeps the claim of a will that fell due before the session was registered. */
+    public void deferWillClaim(Runnable claim) {
+        deferredWillClaim = claim;
+    }
+
+    public @Nullable Runnable takeDeferredWillClaim() {
+        Runnable claim = deferredWillClaim;
+        deferredWillClaim = null;
+        return claim;
+    }
+
+    /** Whether another node has become the owner, which makes this copy stale. */
+    public boolean isSuperseded() {
+        return superseded;
+    }
+
+    public void superseded(boolean stale) {
+        superseded = stale;
+    }
+}

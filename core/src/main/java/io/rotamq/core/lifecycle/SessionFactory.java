@@ -1,0 +1,52 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.session.Footprint;
+import io.rotamq.core.session.PlainRoutes;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SessionPort;
+import io.rotamq.mqtt.Will;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the sessions of one shard and charges them to the session memory budget. */
+public final class SessionFactory {
+    private final SessionPort port;
+    private final Routes routes;
+    private final PlainRoutes plain;
+    private final MemoryBudget memory;
+
+    public SessionFactory(SessionPort port, Routes routes, PlainRoutes plain, MemoryBudget memory) {
+        this.port = port;
+        this.routes = routes;
+        this.plain = plain;
+        this.memory = memory;
+    }
+
+    /** Null if the budget is exhausted. */
+    @Nullable SessionEntry create(String clientId) {
+        Footprint footprint = Footprint.of(clientId, memory);
+        return footprint == null ? null : entry(clientId, footprint);
+    }
+
+    /** Ignores the budget: a recovered or migrated session exists nowhere else. */
+    SessionEntry recreate(SessionRecord record) {
+        Footprint footprint = Footprint.restored(record.clientId(), memory);
+        SessionEntry entry = entry(record.clientId(), footprint);
+        Will will = record.will();
+        if (will != null) {
+            footprint.restore(will);
+            entry.pendingWill = will;
+        }
+        return entry;
+    }
+
+    boolean hasMemory() {
+        return !memory.isExhausted() && !port.memory().isExhausted();
+    }
+
+    private SessionEntry entry(String clientId, Footprint footprint) {
+        return new SessionEntry(new Session(clientId, port, routes, plain, footprint));
+    }
+}

@@ -1,0 +1,323 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
+public final class SessionLifecycle {
+    private final EventLoop loop;
+    private final SessionDirectory directory;
+    private final SessionFactory factory;
+    private final WillScheduler wills;
+    private final Map<String, SessionEntry> entries = new HashMap<>();
+
+    /** Per client, the number of ended sessions whose deletion is not committed. */
+    private final Map<String, Integer> ending = new HashMap<>();
+
+    private @Nullable ClusterSessions cluster;
+
+    public SessionLifecycle(
+            EventLoop loop,
+            SessionDirectory directory,
+            SessionFactory factory,
+            WillScheduler wills) {
+        this.loop = loop;
+        this.directory = directory;
+        this.factory = factory;
+        this.wills = wills;
+    }
+
+    /** A client's session, and the Session Present flag of its CONNACK. */
+    public record Opened(SessionEntry entry, boolean present) {}
+
+    /** Before the shard runs. */
+    public void joinCluster(ClusterSessions sessions) {
+        cluster = sessions;
+        wills.joinCluster(sessions);
+    }
+
+    /** Null on a standalone node. */
+    public @Nullable ClusterSessions cluster() {
+        return cluster;
+    }
+
+    public WillScheduler wills() {
+        return wills;
+    }
+
+    public @Nullable SessionEntry find(String clientId) {
+        return entries.get(clientId);
+    }
+
+    public List<SessionEntry> all() {
+        return List.copyOf(entries.values());
+    }
+
+    public int size() {
+        return entries.size();
+    }
+
+    /** Whether memory and disk have room for other nodes' sessions. */
+    public boolean hasRoom() {
+        return loop.storage().canStore() && factory.hasMemory();
+    }
+
+    /**
+     * Resumes or creates a client's session, closing its previous connection [MQTT-3.1.4-3]. Null
+     * if there is no memory for the session or the will.
+     */
+    public @Nullable Opened open(
+            String clientId, boolean cleanStart, @Nullable Will will, AttachedClient client) {
+        SessionEntry previous = entries.get(clientId);
+        if (previous != null) {
+            previous.keepsClientId = true;
+            takeOver(previous);
+            if (cleanStart) {
+                end(previous);
+            }
+            previous.keepsClientId = false;
+        }
+        SessionEntry existing = entries.get(clientId);
+        boolean present = existing != null;
+        SessionEntry entry = existing != null ? existing : factory.create(clientId);
+        if (entry == null) {
+            release(clientId);
+            return null;
+        }
+        if (!present) {
+            add(entry);
+        }
+        if (!entry.session().footprint().replaceWill(will)) {
+            if (present) {
+                entry.session().abandon();
+            } else {
+                end(entry);
+            }
+            return null;
+        }
+        if (previous != null && !present) {
+            entry.session().relocation().follows(previous.session());
+        }
+        entry.client = client;
+        entry.cancelExpiry();
+        entry.takePendingWill();
+        if (present) {
+            loop.meter().count(Counter.SESSIONS_RESUMED);
+        }
+        return new Opened(entry, present);
+    }
+
+    private void add(SessionEntry entry) {
+        entries.put(entry.clientId(), entry);
+        loop.meter().count(Counter.SESSIONS_CREATED);
+    }
+
+    /** Records the will and the Session Expiry Interval, in seconds, of a new connection. */
+    public void connected(SessionEntry entry, long expiry, @Nullable Will will) {
+        entry.session().state().connected(expiry, will);
+        if (cluster != null) {
+            cluster.update(entry, will);
+        }
+    }
+
+    /** Closes the session's connection, if it has one, with "session taken over". */
+    public void takeOver(SessionEntry entry) {
+        if (entry.client != null) {
+            loop.meter().count(Counter.TAKEOVERS);
+            entry.client.takenOver();
+        }
+    }
+
+    /**
+     * The session has lost its connection.
+     *
+     * @param will null after a normal DISCONNECT
+     * @param takenOver whether the same client is connecting again, so nothing is redispatched
+     */
+    public void disconnected(SessionEntry entry, @Nullable Will will, boolean takenOver) {
+        Session session = entry.session();
+        entry.client = null;
+        if (will == null) {
+            session.footprint().replaceWill(null);
+        }
+        entry.pendingWill = will;
+        if (session.expiryInterval() == 0) {
+            end(entry);
+            return;
+        }
+        if (takenOver) {
+            session.suspend();
+        } else if (session.isOnline()) {
+            session.detach();
+        } else {
+            // It took over another connection, and closed before its own CONNACK.
+            session.abandon();
+        }
+        session.state().away(loop.clock().wallMillis(), will);
+        wills.schedule(entry, 0);
+        session.state().will(entry.pendingWill);
+        if (will == null && cluster != null) {
+            cluster.update(entry, null);
+        }
+        scheduleExpiry(entry, 0);
+    }
+
+    private void scheduleExpiry(SessionEntry entry, long elapsed) {
+        long expiry = entry.session().expiryInterval();
+        if (expiry != Session.NEVER) {
+            entry.expiryTimer =
+                    loop.schedule(loop.now() + expiry * 1_000 - elapsed, () -> end(entry));
+        }
+    }
+
+    /** Adds a recovered session, offline and without timers. */
+    public SessionEntry restore(SessionRecord record) {
+        directory.claim(record.clientId(), loop.index());
+        SessionEntry entry = factory.recreate(record);
+        entry.session().restoration().restore(cluster == null ? record.here() : record);
+        entries.put(record.clientId(), entry);
+        return entry;
+    }
+
+    /** Adds an empty session for another node's snapshot to be loaded into. */
+    public SessionEntry adopt(SessionRecord record) {
+        SessionEntry entry = factory.recreate(record);
+        add(entry);
+        return entry;
+    }
+
+    /**
+     * Starts the timers of a recovered or migrated session. Time spent offline counts; a client
+     * that was connected when the process ended counts as disconnected now.
+     *
+     * @param redispatch returns the lost connection's messages to their groups
+     */
+    public void resumeOffline(SessionEntry entry, Runnable redispatch) {
+        Session session = entry.session();
+        boolean wasConnected = entry.offlineSince() == SessionRecord.CONNECTED;
+        long wall = loop.clock().wallMillis();
+        long elapsed = wasConnected ? 0 : Math.max(0, wall - entry.offlineSince());
+        long expiry = session.expiryInterval();
+        if (expiry != Session.NEVER && expiry * 1_000 <= elapsed) {
+            end(entry);
+            redispatch.run();
+            return;
+        }
+        if (wasConnected) {
+            session.state().away(wall, entry.pendingWill);
+        }
+        redispatch.run();
+        wills.schedule(entry, elapsed);
+        if (wasConnected) {
+            session.state().will(entry.pendingWill);
+        }
+        scheduleExpiry(entry, elapsed);
+    }
+
+    /**
+     * Removes a session that moves to another node and stops its timers. It stays subscribed, so
+     * that messages routed here meanwhile can be forwarded.
+     */
+    public void evict(SessionEntry entry) {
+        takeOver(entry);
+        entry.cancelExpiry();
+        entry.cancelWillTimer();
+        entries.remove(entry.clientId());
+        release(entry.clientId());
+    }
+
+    /** Ends a session that another node replaces with a new one. */
+    public void discard(SessionEntry entry) {
+        takeOver(entry);
+        end(entry);
+    }
+
+    /** Ends an evicted session that its new owner did not take. */
+    public void endEvicted(SessionEntry entry) {
+        entry.session().end();
+        erase(entry.session());
+    }
+
+    /** An operator removes a session. */
+    public void kick(String clientId) {
+        SessionEntry entry = entries.get(clientId);
+        if (entry == null) {
+            return;
+        }
+        if (entry.client != null) {
+            entry.client.disconnect(
+                    ReasonCode.ADMINISTRATIVE_ACTION, "the session was removed by an operator");
+        }
+        end(entry);
+    }
+
+    /** A delayed will is published now. */
+    private void end(SessionEntry entry) {
+        Session session = entry.session();
+        if (session.hasEnded()) {
+            return;
+        }
+        String clientId = entry.clientId();
+        entries.remove(clientId);
+        entry.cancelExpiry();
+        Will will = cluster == null ? entry.takePendingWill() : null;
+        SessionRecord detached = will == null ? null : wills.detach(entry, will);
+        session.end();
+        if (detached == null) {
+            wills.publishPending(entry);
+        } else {
+            wills.publishDetached(detached);
+        }
+        erase(session);
+        if (session.isDurable()) {
+            ending.merge(clientId, 1, Integer::sum);
+            loop.storage().afterCommit(Journal.Action.eitherWay(() -> deletionCommitted(clientId)));
+        } else if (!entry.keepsClientId) {
+            releaseOwnership(clientId);
+        }
+    }
+
+    private static void erase(Session session) {
+        session.footprint().replaceWill(null);
+        session.state().erase();
+    }
+
+    private void deletionCommitted(String clientId) {
+        ending.computeIfPresent(clientId, (_, count) -> count > 1 ? count - 1 : null);
+        releaseOwnership(clientId);
+    }
+
+    /** Whether a crash could bring back an ended session, so Session Present 0 has to wait. */
+    public boolean isEnding(String clientId) {
+        return ending.containsKey(clientId);
+    }
+
+    /** Like {@link #release}, and also gives up the session in the cluster. */
+    public void releaseOwnership(String clientId) {
+        if (release(clientId) && cluster != null) {
+            cluster.ended(clientId);
+        }
+    }
+
+    /**
+     * Frees a client identifier for other shards, unless its session is here, is being acquired or
+     * {@link #isEnding}.
+     */
+    public boolean release(String clientId) {
+        boolean acquiring = cluster != null && cluster.isAcquiring(clientId);
+        if (acquiring || entries.containsKey(clientId) || isEnding(clientId)) {
+            return false;
+        }
+        directory.release(clientId);
+        return true;
+    }
+}

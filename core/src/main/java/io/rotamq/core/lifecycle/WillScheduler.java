@@ -1,0 +1,123 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.publish.PublishPipeline;
+import io.rotamq.core.publish.PublishResult;
+import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.share.Archive;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Will;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Delays and publishes the wills of one shard [MQTT-3.1.2-8]. Owned by the shard. */
+public final class WillScheduler {
+    private final EventLoop loop;
+    private final PublishPipeline pipeline;
+    private @Nullable ClusterSessions cluster;
+
+    public WillScheduler(EventLoop loop, PublishPipeline pipeline) {
+        this.loop = loop;
+        this.pipeline = pipeline;
+    }
+
+    void joinCluster(ClusterSessions sessions) {
+        cluster = sessions;
+    }
+
+    /** Starts the pending will's delay, of which {@code elapsed} milliseconds have passed. */
+    void schedule(SessionEntry entry, long elapsed) {
+        Will will = entry.pendingWill;
+        if (will == null) {
+            return;
+        }
+        long remaining = will.delay() * 1_000 - elapsed;
+        if (remaining <= 0) {
+            publishPending(entry);
+        } else {
+            entry.willTimer = loop.schedule(loop.now() + remaining, () -> publishPending(entry));
+        }
+    }
+
+    /** Publishes the pending will now; in a cluster, once the registry has granted it. */
+    public void publishPending(SessionEntry entry) {
+        Will will = entry.takePendingWill();
+        if (will == null) {
+            return;
+        }
+        entry.session().footprint().replaceWill(null);
+        if (cluster == null) {
+            publishClaimed(entry, will);
+        } else {
+            cluster.claimWill(entry, will, () -> publishClaimed(entry, will));
+        }
+    }
+
+    private void publishClaimed(SessionEntry entry, Will will) {
+        SessionRecord detached = detach(entry, will);
+        if (!entry.session().hasEnded() && entry.offlineSince() != SessionRecord.CONNECTED) {
+            entry.session().state().will(entry.pendingWill);
+        }
+        publishDetached(detached);
+    }
+
+    /**
+     * Gives a due will its own record, so that it survives a crash and the end of its session until
+     * it is stored for its subscribers. The session's record must be updated in the same batch.
+     */
+    SessionRecord detach(SessionEntry entry, Will will) {
+        Archive archive =
+                will.qos() > 0 && entry.session().isDurable() ? loop.storage().archive() : null;
+        long number = archive == null ? 0 : archive.numbers().next();
+        SessionRecord detached =
+                SessionRecord.ofWill(number, entry.clientId(), loop.clock().wallMillis(), will);
+        if (archive != null) {
+            detached.put(archive.journal().record());
+        }
+        return detached;
+    }
+
+    /** Publishes a detached will, which may be a recovered one, and deletes its record. */
+    public void publishDetached(SessionRecord detached) {
+        PublishResult result =
+                publish(
+                        Objects.requireNonNull(detached.will()),
+                        new Publisher(detached.clientId()));
+        Archive archive = loop.storage().archive();
+        if (archive == null || detached.id() == 0) {
+            return;
+        }
+        Runnable delete = () -> SessionRecord.deleteWill(archive.journal().record(), detached.id());
+        if (result instanceof Accepted accepted && accepted.commit() != null) {
+            accepted.commit().writeWith(delete);
+        } else {
+            delete.run();
+        }
+    }
+
+    /** Every will is published through this method. */
+    public PublishResult publish(Will will, Publisher publisher) {
+        CoreSettings.Protocol protocol = loop.settings().protocol();
+        Publish publish =
+                new Publish(
+                        will.topic(),
+                        will.payload(),
+                        Math.min(will.qos(), protocol.maximumQos()),
+                        will.retain() && protocol.retainAvailable(),
+                        false,
+                        0,
+                        will.messageExpiry(),
+                        will.properties());
+        loop.meter().count(Counter.WILLS_PUBLISHED);
+        PublishResult result = pipeline.publishUnacknowledged(publish, publisher);
+        if (result instanceof Refused refused) {
+            loop.meter().drop(refused.dropReason());
+        }
+        return result;
+    }
+}

@@ -1,0 +1,59 @@
+package io.rotamq.core.loop;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.share.Archive;
+import org.jspecify.annotations.Nullable;
+
+/** A shard's journal. Without a store, every commit completes at once. Owned by the shard. */
+public final class ShardStorage {
+    private final @Nullable Archive archive;
+    private final @Nullable Journal journal;
+
+    public ShardStorage(@Nullable Archive archive) {
+        this.archive = archive;
+        this.journal = archive == null ? null : archive.journal();
+    }
+
+    /** Null without a store. */
+    public @Nullable Archive archive() {
+        return archive;
+    }
+
+    /** The journal position; compare two readings to learn whether anything was written. */
+    public long written() {
+        return journal == null ? 0 : journal.written();
+    }
+
+    /** Runs an action once everything written so far is committed. */
+    public void afterCommit(Journal.Action action) {
+        if (journal == null) {
+            action.committed();
+        } else {
+            journal.afterCommit(action);
+        }
+    }
+
+    /** Whether new persistent state may be accepted. */
+    public boolean canStore() {
+        return journal == null || journal.accepts();
+    }
+
+    /** Whether the store has failed, which lasts until a restart. */
+    public boolean hasFailed() {
+        return journal != null && journal.hasFailed();
+    }
+
+    /** Submits the open batch. */
+    public void flush() {
+        if (journal != null) {
+            journal.flush();
+        }
+    }
+
+    /** Submits the open batch, unless the store already has several. */
+    public void endTurn() {
+        if (journal != null) {
+            journal.endTurn();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.registry.Registry;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to own a session. It ends with certainty: a write that is not answered may have made
+ * this node the owner and taken a will out of the record, so the registry is asked until that is
+ * known. Owned by a shard; answers come on the registry's threads.
+ */
+final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
+    /** How often a client identifier may be contended for before its client is turned away. */
+    private static final int TRIES = 16;
+
+    /** Pause before the registry is asked again, in milliseconds. */
+    private static final long RETRY = 250;
+
+    /**
+     * No record has this epoch. A write that expects it changes nothing and, unlike a read, is
+     * never overtaken by the write that was given up.
+     */
+    private static final long NO_EPOCH = Long.MAX_VALUE;
+
+    private final String clientId;
+    private final SessionOwners owners;
+    private final MigrationLoop loop;
+    private final Bidder bidder;
+    private @Nullable OwnerRecord before;
+    private @Nullable OwnerRecord written;
+
+    /** Why it is not known what became of the write; null if there is no doubt. */
+    private @Nullable String doubt;
+
+    private int tries = TRIES;
+
+    /** Who wants the session; called on the shard. */
+    interface Bidder {
+        /** What is to replace a record, or that there is none; null to leave it. */
+        @Nullable OwnerRecord bid(@Nullable OwnerRecord present);
+
+        /** It takes longer; one of the other two follows when the registry answers again. */
+        void delayed(String reason);
+
+        void owned(Ownership ownership, @Nullable OwnerRecord before);
+
+        void failed(String reason);
+    }
+
+    Acquisition(String clientId, SessionOwners owners, MigrationLoop loop, Bidder bidder) {
+        this.clientId = clientId;
+        this.owners = owners;
+        this.loop = loop;
+        this.bidder = bidder;
+    }
+
+    void begin() {
+        String obstacle = owners.obstacle();
+        if (obstacle != null) {
+            failed(obstacle);
+        } else if (!owners.isTold()) {
+            // What its client published now would miss the subscribers of other nodes.
+            owners.whenTold(() -> loop.execute(this::begin));
+        } else if (owners.owner(clientId) == null && bidder.bid(null) != null) {
+            write(null, Registry.ABSENT);
+        } else {
+            owners.read(clientId, this);
+        }
+    }
+
+    private void write(@Nullable OwnerRecord present, long epoch) {
+        OwnerRecord bid = bidder.bid(present);
+        if (bid == null || tries-- == 0) {
+            bidder.failed("other nodes want the session of this client");
+            return;
+        }
+        before = present;
+        written = present == null ? bid : bid.after(present, epoch);
+        owners.change(clientId, written, epoch, this);
+    }
+
+    @Override
+    public void found(@Nullable OwnerRecord present, long epoch) {
+        loop.execute(() -> write(present, epoch));
+    }
+
+    @Override
+    public void changed(long epoch) {
+        loop.execute(() -> owned(epoch));
+    }
+
+    @Override
+    public void conflicted(@Nullable OwnerRecord present, long epoch) {
+        loop.execute(() -> judge(present, epoch));
+    }
+
+    @Override
+    public void failed(String reason) {
+        loop.execute(() -> unanswered(reason));
+    }
+
+    private void owned(long epoch) {
+        bidder.owned(
+                new Ownership(clientId, Objects.requireNonNull(written), epoch, owners, loop),
+                before);
+    }
+
+    private void judge(@Nullable OwnerRecord present, long epoch) {
+        long serial = Objects.requireNonNull(written).serial();
+        long own = present == null ? 0 : present.lastWriteOf(serial, epoch);
+        if (own != 0) {
+            owned(own);
+        } else if (doubt
+                != null) { // If the record has changed several times since, it does not tell who
+            // took the will out.
+            if (before != null
+                    && before.will() != null
+                    && (present == null || present.lastWriteOf(before.serial(), epoch) == 0)) {
+                loop.countUncertainWill();
+            }
+            bidder.failed(doubt);
+        } else {
+            write(present, epoch);
+        }
+    }
+
+    private void unanswered(String reason) {
+        if (written == null) {
+            bidder.failed(reason);
+            return;
+        }
+        Runnable probe = () -> owners.change(clientId, null, NO_EPOCH, this);
+        if (doubt == null) {
+            probe.run();
+        } else {
+            loop.schedule(RETRY, probe);
+        }
+        doubt = reason;
+        bidder.delayed(reason);
+    }
+}

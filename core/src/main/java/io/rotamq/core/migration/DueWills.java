@@ -1,0 +1,29 @@
+package io.rotamq.core.migration;
+
+import java.util.Map;
+
+/**
+ * The digests of wills that fell due here but are unpublished. A new owner that took such a will
+ * from the registry asks whether it is due: only this node knows how the connection ended. Any
+ * thread.
+ */
+final class DueWills {
+    /** Those that nobody asks for stay behind. */
+    private static final int REMEMBERED = 100_000;
+
+    /** How often: connections that follow each other may leave the same will. Guarded by this. */
+    private final Map<Long, Integer> due = new BoundedMap<>(REMEMBERED);
+
+    synchronized void add(long seal) {
+        due.merge(seal, 1, Integer::sum);
+    }
+
+    /** Whether that will is due; it is the caller's business from now on. */
+    synchronized boolean take(long seal) {
+        if (seal == 0 || !due.containsKey(seal)) {
+            return false;
+        }
+        due.computeIfPresent(seal, (_, count) -> count > 1 ? count - 1 : null);
+        return true;
+    }
+}

@@ -1,0 +1,40 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.link.Frame;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Deduplicates other nodes' requests for sessions, which repeat until answered. Any thread. */
+final class FetchRequests {
+    private static final int REMEMBERED = 100_000;
+
+    /**
+     * What is said to a reminder; both guarded by this. What is open is bounded by the sessions
+     * that are here or awaited.
+     */
+    private final Map<Request, Frame> open = new HashMap<>();
+
+    private final Map<Request, Frame> closed = new BoundedMap<>(REMEMBERED);
+
+    /** Whether it comes for the first time; else the node is told how it stands. */
+    synchronized boolean isNew(Request request, PeerView others) {
+        Frame answer = open.getOrDefault(request, closed.get(request));
+        if (answer == null) {
+            promise(request, false);
+        } else {
+            others.send(request.node(), answer);
+        }
+        return answer == null;
+    }
+
+    /** It will be answered; a will that is due need not wait for that. */
+    synchronized void promise(Request request, boolean willDue) {
+        open.put(request, Frame.Session.later(request.id(), willDue));
+    }
+
+    /** Nothing more is sent for it. */
+    synchronized void close(Request request, boolean willDue) {
+        open.remove(request);
+        closed.put(request, Frame.Session.none(request.id(), willDue));
+    }
+}

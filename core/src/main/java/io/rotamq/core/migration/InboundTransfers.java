@@ -1,0 +1,184 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Receives sessions and forwarded messages from other nodes. Owned by one shard. */
+final class InboundTransfers {
+    private static final int CLAIM_ATTEMPTS = 60;
+    private static final long RETRY_MILLIS = 500;
+
+    private final MigrationRouter router;
+    private final MigrationLoop loop;
+    private final SessionLifecycle sessions;
+    private final SessionSnapshots snapshots;
+    private final ReliableSender sender;
+    private final OwnedSessions owned;
+    private final Map<Request, List<Luggage.Item>> incomplete = new HashMap<>();
+    private boolean closed;
+
+    InboundTransfers(
+            MigrationRouter router,
+            MigrationLoop loop,
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            ReliableSender sender,
+            OwnedSessions owned) {
+        this.router = router;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
+        this.sender = sender;
+        this.owned = owned;
+    }
+
+    /** This node is stopping, and accepts no more offers. */
+    void close() {
+        closed = true;
+    }
+
+    void dead(String peer) {
+        incomplete.keySet().removeIf(request -> request.node().equals(peer));
+    }
+
+    /** One chunk of an unsolicited transfer. If any is lost, the sender repeats them all. */
+    void receive(String from, Frame.Handover chunk) {
+        Request request = new Request(from, chunk.id());
+        if (router.replies.repeat(request, chunk.last(), sender)) {
+            return;
+        }
+        incomplete.computeIfAbsent(request, _ -> new ArrayList<>()).addAll(chunk.items());
+        Luggage received =
+                chunk.last()
+                        ? Luggage.read(Objects.requireNonNull(incomplete.remove(request)))
+                        : null;
+        if (received == null) {
+            return;
+        }
+        router.replies.begin(request);
+        if (!received.isRest()) {
+            new Offer(request, router.peers.process(from), received).claim();
+        } else if (!router.onShardOf(
+                chunk.clientId(), shard -> shard.inbound.deliverForwarded(request, received))) {
+            reply(request, Frame.Verdict.NOT_OWNER, 0);
+        }
+    }
+
+    private void reply(Request request, Frame.Verdict verdict, long revision) {
+        router.replies.give(
+                request.node(), new Frame.Moved(request.id(), verdict, revision), sender);
+    }
+
+    private void deliverForwarded(Request request, Luggage messages) {
+        deliverForwarded(messages, verdict -> reply(request, verdict, 0));
+    }
+
+    /** Queues forwarded messages for a session of this shard, and replies after the commit. */
+    void deliverForwarded(Luggage messages, Consumer<Frame.Verdict> reply) {
+        SessionEntry entry = sessions.find(messages.session().clientId());
+        if (entry == null || entry.isSuperseded() || entry.registration() == null) {
+            reply.accept(Frame.Verdict.NOT_OWNER);
+            return;
+        }
+        snapshots.loadQueued(entry, messages);
+        loop.afterCommit(() -> reply.accept(Frame.Verdict.ACCEPTED));
+    }
+
+    /**
+     * Loads a session that this node now owns, and replies once it is committed and its
+     * subscriptions are registered.
+     */
+    void load(Request request, Luggage snapshot, boolean willPublished) {
+        Cluster cluster = router.cluster;
+        SessionEntry entry = snapshots.load(snapshot);
+        List<SubscriptionFilter> filters =
+                snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
+        Timer timeout =
+                loop.schedule(
+                        cluster.settings().agreementWait(),
+                        () -> accept(request, Frame.Moved.UNANNOUNCED));
+        Runnable registered =
+                () -> {
+                    timeout.cancel();
+                    accept(request, cluster.announced());
+                };
+        if (!cluster.await(entry.clientId(), filters, () -> loop.execute(registered))) {
+            registered.run();
+        }
+        if (willPublished) {
+            owned.discardPublishedWill(entry);
+        }
+        entry.registration(owned.get(entry.clientId()));
+    }
+
+    private void accept(Request request, long revision) {
+        loop.afterCommit(() -> reply(request, Frame.Verdict.ACCEPTED, revision));
+    }
+
+    /** A stopping node's session. An unanswered claim is retried, even after that node has gone. */
+    private final class Offer implements AcquireCallback {
+        private final Request request;
+        private final long incarnation;
+        private final Luggage snapshot;
+        private int attemptsLeft = CLAIM_ATTEMPTS;
+        private boolean claimable = true;
+        private boolean willPublished;
+
+        Offer(Request request, long incarnation, Luggage snapshot) {
+            this.request = request;
+            this.incarnation = incarnation;
+            this.snapshot = snapshot;
+        }
+
+        void claim() {
+            String clientId = snapshot.session().clientId();
+            if (closed
+                    || !sessions.hasRoom()
+                    || owned.isAcquiring(clientId)
+                    || router.directory.claim(clientId, loop.index()) != loop.index()) {
+                // If its client is connecting here it is fetched; otherwise it is offered again.
+                reply(request, Frame.Verdict.NOT_OWNER, 0);
+                return;
+            }
+            owned.acquisitions.claim(
+                    clientId, snapshot.session().expiry(), this::isClaimable, this);
+        }
+
+        private boolean isClaimable(@Nullable OwnerRecord present) {
+            claimable =
+                    present != null
+                            && present.node().equals(request.node())
+                            && present.incarnation() == incarnation;
+            willPublished = present != null && present.isExecuted();
+            return claimable;
+        }
+
+        @Override
+        public void acquired() {
+            load(request, snapshot, willPublished);
+        }
+
+        @Override
+        public void refused(String reason) {
+            if (claimable && attemptsLeft-- > 0) {
+                loop.schedule(RETRY_MILLIS, this::claim);
+            } else {
+                reply(request, Frame.Verdict.NOT_OWNER, 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Meeting;
+import io.rotamq.core.port.DropReason;
+
+/**
+ * Forwards plain messages to a session's new owner. A moved session stays subscribed here until
+ * every node routes to the new owner. Owned by one shard.
+ */
+final class MessageForwarding {
+    private static final long INTERVAL_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 30_000;
+
+    /** Every so many intervals even an empty batch is sent, well within {@link Meeting#MEMORY}. */
+    private static final int HEARTBEAT = 30;
+
+    private final MigrationRouter router;
+    private final MigrationLoop loop;
+    private final SessionLifecycle sessions;
+    private final SessionSnapshots snapshots;
+    private final ReliableSender sender;
+    private final Crossing crossing;
+    private int movedSessions;
+    private int inFlight;
+
+    MessageForwarding(
+            MigrationRouter router,
+            MigrationLoop loop,
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            ReliableSender sender,
+            Crossing crossing) {
+        this.router = router;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
+        this.sender = sender;
+        this.crossing = crossing;
+    }
+
+    boolean isIdle() {
+        return movedSessions == 0 && inFlight == 0;
+    }
+
+    int inFlight() {
+        return inFlight;
+    }
+
+    /** The new owner has the session, and registered its subscriptions at {@code revision}. */
+    void start(SessionEntry entry, String owner, long revision) {
+        movedSessions++;
+        entry.session().relocation().taken();
+        forwardPeriodically(entry, owner, 1);
+        stopAfter(entry, owner, revision);
+    }
+
+    private void stopAfter(SessionEntry entry, String owner, long revision) {
+        if (revision == Frame.Moved.UNANNOUNCED) {
+            // Until the registry is back, other nodes know only the route to this one.
+            loop.schedule(
+                    TIMEOUT_MILLIS,
+                    () -> stopAfter(entry, owner, router.cluster.isOutdated() ? revision : 0));
+            return;
+        }
+        crossing.flush(
+                revision,
+                () -> {
+                    forward(entry, owner, false);
+                    snapshots.deleteMoved(entry);
+                    movedSessions--;
+                });
+    }
+
+    private void forwardPeriodically(SessionEntry entry, String owner, int round) {
+        if (!entry.session().hasEnded()) {
+            forward(entry, owner, round % HEARTBEAT == 0);
+            loop.schedule(INTERVAL_MILLIS, () -> forwardPeriodically(entry, owner, round + 1));
+        }
+    }
+
+    private void forward(SessionEntry entry, String owner, boolean heartbeat) {
+        Luggage queued = snapshots.drainQueued(entry, Custody.GIVEN);
+        if (heartbeat || !queued.deliveries().isEmpty()) {
+            new Batch(queued).send(owner);
+        }
+    }
+
+    /** Ends an evicted session that was not transferred, and forwards its plain messages. */
+    void endAndForward(SessionEntry entry) {
+        Luggage queued = snapshots.drainQueued(entry, Custody.HERE);
+        sessions.endEvicted(entry);
+        if (!queued.deliveries().isEmpty()) {
+            // Before the commit, a crash would have them sent twice.
+            loop.afterCommit(new Batch(queued)::retry);
+        }
+    }
+
+    /** Messages for a session, retried until they reach its current owner. */
+    private final class Batch {
+        private final Luggage messages;
+        private final int count;
+        private final long deadline = loop.now() + TIMEOUT_MILLIS;
+
+        Batch(Luggage messages) {
+            this.messages = messages;
+            this.count = messages.deliveries().size();
+            inFlight += count;
+        }
+
+        void send(String owner) {
+            sender.push(
+                    loop.unsolicitedRequest(owner), messages, answer -> answered(answer.verdict()));
+        }
+
+        private void answered(Frame.Verdict verdict) {
+            switch (verdict) {
+                case ACCEPTED -> inFlight -= count;
+                case NOT_OWNER -> retry();
+                default -> drop(DropReason.PEER_LOST);
+            }
+        }
+
+        void retry() {
+            loop.schedule(INTERVAL_MILLIS, this::route);
+        }
+
+        private void route() {
+            String clientId = messages.session().clientId();
+            SessionOwners.Known owner = router.owners.owner(clientId);
+            if (owner == null || loop.now() >= deadline) {
+                drop(DropReason.SESSION_ENDED);
+            } else if (!owner.node().equals(router.peers.self())) {
+                send(owner.node());
+            } else if (!router.onShardOf(clientId, this::deliverLocally)) {
+                retry();
+            }
+        }
+
+        private void deliverLocally(SessionMigration shard) {
+            shard.inbound.deliverForwarded(
+                    messages, verdict -> loop.execute(() -> answered(verdict)));
+        }
+
+        private void drop(DropReason reason) {
+            inFlight -= count;
+            loop.meter().drop(reason, count);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.lifecycle.WillScheduler;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Will;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A shard's timers, request identifiers and will publishing, as migration uses them. */
+final class MigrationLoop {
+    /** The low bits of a request identifier name its shard, so that the reply finds it. */
+    private static final int SHARD_BITS = 6;
+
+    /** Separates this node's unsolicited requests from the identifiers that it answers. */
+    private static final long UNSOLICITED = 1L << 62;
+
+    private final EventLoop loop;
+    private final WillScheduler wills;
+    private final AtomicLong requests;
+
+    MigrationLoop(EventLoop loop, WillScheduler wills, AtomicLong requests) {
+        this.loop = loop;
+        this.wills = wills;
+        this.requests = requests;
+    }
+
+    int index() {
+        return loop.index();
+    }
+
+    /** The only method for other threads. */
+    void execute(Runnable action) {
+        loop.execute(action);
+    }
+
+    Timer schedule(long delayMillis, Runnable action) {
+        return loop.schedule(now() + delayMillis, action);
+    }
+
+    long now() {
+        return loop.now();
+    }
+
+    Meter meter() {
+        return loop.meter();
+    }
+
+    /** Also runs if the store has failed, which must not keep a session from leaving. */
+    void afterCommit(Runnable action) {
+        loop.storage().afterCommit(Journal.Action.eitherWay(action));
+    }
+
+    /** A request identifier that is unique on this node. */
+    long request() {
+        return requests.incrementAndGet() << SHARD_BITS | loop.index();
+    }
+
+    Request unsolicitedRequest(String node) {
+        return new Request(node, UNSOLICITED | request());
+    }
+
+    static int shardOf(long request) {
+        return (int) (request & (1 << SHARD_BITS) - 1);
+    }
+
+    /** Publishes a will that this node has taken from the registry. */
+    void publish(Will will, String clientId) {
+        wills.publish(will, new Publisher(clientId));
+    }
+
+    /** Counts a will that may or may not have been published; it is not published again. */
+    void countUncertainWill() {
+        loop.meter().count(Counter.CLUSTER_WILLS_UNCERTAIN);
+    }
+}

@@ -1,0 +1,172 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.cluster.ClusterPorts;
+import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.loop.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Routes session frames and ownership changes to their shards, and holds the migration state that
+ * the shards share. Called by the threads of the link and the registry.
+ */
+public final class MigrationRouter {
+    /** The high bits of a request identifier tell successive processes of a node apart. */
+    private static final int INCARNATION_SHIFT = 40;
+
+    private static final long INCARNATION_MASK = 0xFFFF;
+
+    final Cluster cluster;
+    final SessionDirectory directory;
+    final PeerView peers;
+    final SessionOwners owners;
+    final TransferReplies replies = new TransferReplies();
+    final FetchRequests fetchRequests = new FetchRequests();
+    final OrphanedSessions orphans;
+    private final List<SessionMigration> shards = new ArrayList<>();
+
+    /** The parts of one shard that migration works with. */
+    public record Participant(
+            EventLoop loop,
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            Crossing crossing) {}
+
+    /** Before the shards run. */
+    public MigrationRouter(
+            Cluster cluster, SessionDirectory directory, List<Participant> participants) {
+        ClusterPorts ports = cluster.ports();
+        this.cluster = cluster;
+        this.directory = directory;
+        this.peers = new PeerView(cluster);
+        this.owners = new SessionOwners(ports.node(), ports.incarnation(), ports.registry());
+        AtomicLong requests =
+                new AtomicLong((ports.incarnation() & INCARNATION_MASK) << INCARNATION_SHIFT);
+        List<MigrationLoop> loops =
+                participants.stream()
+                        .map(
+                                each ->
+                                        new MigrationLoop(
+                                                each.loop(), each.sessions().wills(), requests))
+                        .toList();
+        this.orphans =
+                new OrphanedSessions(
+                        loops.getFirst(), owners, peers, id -> directory.shardOf(id) >= 0);
+        for (int i = 0; i < loops.size(); i++) {
+            shards.add(new SessionMigration(this, loops.get(i), participants.get(i)));
+        }
+        Events events = new Events();
+        cluster.ownerFacts(owners);
+        cluster.sessionFrames(events);
+        owners.listen(events);
+    }
+
+    public SessionMigration shard(int index) {
+        return shards.get(index);
+    }
+
+    /** The number of sessions in the cluster whose owner is known. */
+    public int knownOwners() {
+        return owners.size();
+    }
+
+    /** Runs an action on the shard of a client's session; false if there is none. */
+    boolean onShardOf(String clientId, Consumer<SessionMigration> action) {
+        int index = directory.shardOf(clientId);
+        if (index >= 0) {
+            onShard(index, action);
+        }
+        return index >= 0;
+    }
+
+    private void onShard(int index, Consumer<SessionMigration> action) {
+        SessionMigration shard = shards.get(Math.floorMod(index, shards.size()));
+        shard.loop.execute(() -> action.accept(shard));
+    }
+
+    private void onEveryShard(Consumer<SessionMigration> action) {
+        for (int i = 0; i < shards.size(); i++) {
+            onShard(i, action);
+        }
+    }
+
+    private void take(String from, Frame.Take take) {
+        if (fetchRequests.isNew(new Request(from, take.id()), peers)
+                && !onShardOf(take.clientId(), shard -> shard.take(from, take))) {
+            findOffered(from, take, 0);
+        }
+    }
+
+    /** A session offered at shutdown has left the directory, so the shards are asked in turn. */
+    private void findOffered(String from, Frame.Take take, int index) {
+        onShard(
+                index,
+                shard -> {
+                    if (index + 1 == shards.size() || shard.handover.isOffered(take.clientId())) {
+                        shard.take(from, take);
+                    } else {
+                        findOffered(from, take, index + 1);
+                    }
+                });
+    }
+
+    private void unclaimed(String from, Frame.Unclaimed query) {
+        Frame unwanted = new Frame.Moved(query.id(), Frame.Verdict.NOT_OWNER, 0);
+        Consumer<SessionMigration> reply =
+                shard -> {
+                    if (!shard.owned.isAcquiring(query.clientId())) {
+                        peers.send(from, unwanted);
+                    }
+                };
+        if (!onShardOf(query.clientId(), reply)) {
+            peers.send(from, unwanted);
+        }
+    }
+
+    private final class Events implements Cluster.SessionFrames, SessionOwners.Listener {
+        @Override
+        public void received(String from, Frame frame) {
+            switch (frame) {
+                case Frame.Take take -> take(from, take);
+                case Frame.Reminder(var take) -> take(from, take);
+                case Frame.Unclaimed query -> unclaimed(from, query);
+                case Frame.Session chunk ->
+                        onShard(
+                                MigrationLoop.shardOf(chunk.id()),
+                                shard -> shard.fetcher.received(from, chunk));
+                case Frame.Handover chunk ->
+                        onShard(
+                                chunk.clientId().hashCode(),
+                                shard -> shard.inbound.receive(from, chunk));
+                // The identifier may be the sender's own, which names no shard here.
+                case Frame.Moved moved ->
+                        onEveryShard(shard -> shard.outbound.answered(from, moved));
+                default -> throw new IllegalArgumentException("not about a session: " + frame);
+            }
+        }
+
+        @Override
+        public void dead(String peer) {
+            onEveryShard(shard -> shard.dead(peer));
+            orphans.review();
+        }
+
+        @Override
+        public void changed(String clientId) {
+            onShardOf(clientId, shard -> shard.reconciler.review(clientId));
+            orphans.review(clientId);
+        }
+
+        @Override
+        public void replaced(boolean wiped) {
+            onEveryShard(shard -> shard.reconciler.reviewAll(wiped));
+            orphans.review();
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.Will;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the wills of a dead process's sessions, once in the cluster, and deletes their records
+ * on expiry. One survivor is responsible for each client; a second would find the record changed.
+ * Owned by one shard.
+ */
+final class OrphanedSessions {
+    private static final long RETRY = 1_000;
+
+    /** How long a node has to be gone before what it left unattended is looked after. */
+    private static final long SETTLING = 500;
+
+    private final MigrationLoop loop;
+    private final SessionOwners owners;
+    private final PeerView others;
+    private final Predicate<String> isHere;
+
+    /** By client: those that are being seen to. */
+    private final Map<String, Estate> estates = new HashMap<>();
+
+    private boolean looking;
+
+    /**
+     * @param isHere whether a client has a session at this node, or is getting one
+     */
+    OrphanedSessions(
+            MigrationLoop loop, SessionOwners owners, PeerView others, Predicate<String> isHere) {
+        this.loop = loop;
+        this.owners = owners;
+        this.others = others;
+        this.isHere = isHere;
+    }
+
+    /** Nodes may have died, and with them what they saw to for others; any thread. */
+    void review() {
+        loop.execute(
+                () -> {
+                    if (!looking) {
+                        looking = true;
+                        loop.schedule(SETTLING, this::look);
+                    }
+                });
+    }
+
+    /** One record may be left without its session; any thread. */
+    void review(String clientId) {
+        SessionOwners.Known owner = owners.owner(clientId);
+        if (owner != null && isLeft(clientId, owner.node())) {
+            loop.execute(() -> loop.schedule(SETTLING, () -> look(clientId, owner, others.live())));
+        }
+    }
+
+    private void look() {
+        looking = false;
+        List<String> live = others.live();
+        owners.forEach((clientId, owner) -> look(clientId, owner, live));
+    }
+
+    private void look(String clientId, SessionOwners.Known owner, List<String> live) {
+        String self = owners.self();
+        Estate known = estates.get(clientId);
+        if (isLeft(clientId, owner.node())
+                && (known == null || known.epoch < owner.epoch())
+                && (owner.node().equals(self) || Responsible.of(clientId, live).equals(self))) {
+            Estate estate = new Estate(clientId, owner.epoch());
+            estates.put(clientId, estate);
+            estate.read();
+        }
+    }
+
+    private boolean isLeft(String clientId, String node) {
+        return node.equals(owners.self()) ? !isHere.test(clientId) : !others.isLive(node);
+    }
+
+    /** One record, until it is gone or somebody else has written it. */
+    private final class Estate implements SessionOwners.Read {
+        private final String clientId;
+        private final long serial = owners.serial();
+        private long epoch;
+
+        Estate(String clientId, long epoch) {
+            this.clientId = clientId;
+            this.epoch = epoch;
+        }
+
+        void read() {
+            owners.read(clientId, this);
+        }
+
+        @Override
+        public void found(@Nullable OwnerRecord record, long revision) {
+            loop.execute(() -> await(record, revision));
+        }
+
+        @Override
+        public void failed(String reason) {
+            loop.execute(() -> loop.schedule(RETRY, this::read));
+        }
+
+        /** First for the delay of the will, then for the end of the session. */
+        private void await(@Nullable OwnerRecord record, long revision) {
+            epoch = revision;
+            if (record == null
+                    || owners.isOfThisProcess(record)
+                    || !isLeft(clientId, record.node())) {
+                close();
+                return;
+            }
+            long seconds = record.will() == null ? record.expiry() : record.willDelay();
+            if (seconds == Session.NEVER) {
+                close();
+            } else {
+                loop.schedule(seconds * 1_000, () -> due(record));
+            }
+        }
+
+        private void due(OwnerRecord record) {
+            if (isLeft(clientId, record.node())) {
+                write(record);
+            } else {
+                close();
+            }
+        }
+
+        private void write(OwnerRecord record) {
+            OwnerRecord next = record.will() == null ? null : record.executedBy(serial, epoch);
+            owners.change(
+                    clientId,
+                    next,
+                    epoch,
+                    new SessionOwners.Changed() {
+                        @Override
+                        public void changed(long made) {
+                            loop.execute(() -> written(record, next, made));
+                        }
+
+                        @Override
+                        public void conflicted(@Nullable OwnerRecord present, long revision) {
+                            loop.execute(() -> written(record, present, revision));
+                        }
+
+                        @Override
+                        public void failed(String reason) {
+                            loop.execute(() -> loop.schedule(RETRY, () -> write(record)));
+                        }
+                    });
+        }
+
+        /** The record tells whose write it was, also if the answer to that was lost. */
+        private void written(OwnerRecord before, @Nullable OwnerRecord present, long revision) {
+            Will will = before.will();
+            if (will != null && present != null && present.executor() == serial) {
+                loop.publish(will, clientId);
+            }
+            await(present, revision);
+        }
+
+        private void close() {
+            estates.remove(clientId, this);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends sessions to new owners that request them. Owned by one shard.
+ *
+ * <p>A transfer is journalled before it is sent, and the session is kept until the reply. If no
+ * reply comes, its messages are in doubt, like any delivery that a peer has not acknowledged.
+ */
+final class OutboundTransfers {
+    private static final long RETRY_MILLIS = 100;
+
+    /** How long a transfer waits for a silent node. */
+    private static final long TIMEOUT_MILLIS = 30_000;
+
+    private final MigrationRouter router;
+    private final MigrationLoop loop;
+    private final SessionLifecycle sessions;
+    private final SessionSnapshots snapshots;
+    private final ReliableSender sender;
+    private final MessageForwarding forwarding;
+    private final ShutdownHandover handover;
+    private final TransferQueue queue;
+    private int active;
+
+    OutboundTransfers(
+            MigrationRouter router,
+            MigrationLoop loop,
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            ReliableSender sender,
+            MessageForwarding forwarding,
+            ShutdownHandover handover) {
+        this.router = router;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
+        this.sender = sender;
+        this.forwarding = forwarding;
+        this.handover = handover;
+        this.queue = new TransferQueue(loop);
+    }
+
+    boolean isIdle() {
+        return active == 0;
+    }
+
+    void take(String from, Frame.Take take) {
+        SessionEntry entry = withdraw(take);
+        if (entry == null) {
+            deny(from, take);
+            return;
+        }
+        entry.takePendingWill();
+        boolean willDue = router.owners.dueWills().take(take.will());
+        active++;
+        Request request = new Request(from, take.id());
+        router.fetchRequests.promise(request, willDue);
+        queue.add(
+                request,
+                entry.session().relocation().bytes(),
+                new Transfer(entry, request, willDue));
+    }
+
+    /** Replies that there is no session here for the requester. */
+    void deny(String from, Frame.Take take) {
+        boolean willDue = router.owners.dueWills().take(take.will());
+        router.fetchRequests.close(new Request(from, take.id()), willDue);
+        sender.tell(from, Frame.Session.none(take.id(), willDue));
+    }
+
+    /** A reply, which may be for another shard. */
+    void answered(String from, Frame.Moved answer) {
+        sender.answered(from, answer);
+        queue.refused(new Request(from, answer.id()));
+    }
+
+    void dead(String peer) {
+        queue.dead(peer);
+    }
+
+    /** Evicts the requested session; null if there is none, or the request ends it. */
+    private @Nullable SessionEntry withdraw(Frame.Take take) {
+        // The registry still named this node, so no successor has accepted an offer.
+        SessionEntry offered = handover.cancel(take.clientId());
+        if (offered != null) {
+            if (!take.discard()) {
+                return offered;
+            }
+            sessions.wills().publishPending(offered);
+            sessions.endEvicted(offered);
+            return null;
+        }
+        SessionEntry entry = sessions.find(take.clientId());
+        if (entry == null) {
+            return null;
+        }
+        if (take.discard() || entry.session().expiryInterval() == 0) {
+            sessions.discard(entry);
+            return null;
+        }
+        sessions.evict(entry);
+        return entry;
+    }
+
+    private final class Transfer implements TransferQueue.Transfer {
+        private final SessionEntry entry;
+        private final Request request;
+        private final boolean willDue;
+
+        Transfer(SessionEntry entry, Request request, boolean willDue) {
+            this.entry = entry;
+            this.request = request;
+            this.willDue = willDue;
+        }
+
+        @Override
+        public void begin(Runnable done) {
+            begin(done, loop.now() + TIMEOUT_MILLIS);
+        }
+
+        /** Sending to a silent node would only put the session in doubt. */
+        private void begin(Runnable done, long deadline) {
+            if (!router.peers.isSilent(request.node())) {
+                Luggage snapshot = snapshots.snapshot(entry);
+                entry.custody(Custody.GIVEN);
+                loop.afterCommit(() -> send(snapshot, done));
+            } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
+                loop.schedule(RETRY_MILLIS, () -> begin(done, deadline));
+            } else {
+                queue.dead(request.node());
+                done.run();
+                abandon();
+            }
+        }
+
+        @Override
+        public void abandon() {
+            end(new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0));
+        }
+
+        private void send(Luggage snapshot, Runnable done) {
+            sender.ask(
+                    request,
+                    snapshot,
+                    (items, last) -> new Frame.Session(request.id(), willDue, items, last),
+                    answer -> {
+                        if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+                            done.run();
+                        } else {
+                            // Refusals of the queued transfers may follow at once.
+                            loop.schedule(RETRY_MILLIS, done);
+                        }
+                        end(answer);
+                    });
+        }
+
+        private void end(Frame.Moved answer) {
+            router.fetchRequests.close(request, willDue);
+            active--;
+            if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+                forwarding.start(entry, request.node(), answer.revision());
+                return;
+            }
+            if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
+                entry.session().relocation().doubt();
+            }
+            forwarding.endAndForward(entry);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.lifecycle.AttachedClient;
+import io.rotamq.core.lifecycle.ClusterSessions;
+import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.core.lifecycle.ClusterSessions.Registration;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
+import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The owner records that this node holds for the sessions of one shard. Owned by the shard. */
+final class OwnedSessions implements ClusterSessions {
+    private final MigrationRouter router;
+    final PendingAcquisitions acquisitions;
+    private final Map<String, Ownership> owned = new HashMap<>();
+
+    /** Clients whose records the registry lost: no node has published their wills. */
+    private final Set<String> wiped = new HashSet<>();
+
+    OwnedSessions(MigrationRouter router, PendingAcquisitions acquisitions) {
+        this.router = router;
+        this.acquisitions = acquisitions;
+    }
+
+    @Nullable Ownership get(String clientId) {
+        return owned.get(clientId);
+    }
+
+    void put(String clientId, Ownership ownership) {
+        owned.put(clientId, ownership);
+    }
+
+    void remove(String clientId) {
+        owned.remove(clientId);
+    }
+
+    void registryWiped() {
+        wiped.addAll(owned.keySet());
+        owned.keySet().removeIf(clientId -> !isAcquiring(clientId));
+    }
+
+    /** Whether the registry lost the client's record; clears the mark. */
+    boolean takeWiped(String clientId) {
+        return wiped.remove(clientId);
+    }
+
+    @Override
+    public boolean owns(String clientId) {
+        Ownership ownership = owned.get(clientId);
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        return ownership != null
+                && !ownership.isLost()
+                && !isAcquiring(clientId)
+                && owner != null
+                && owner.node().equals(router.peers.self());
+    }
+
+    @Override
+    public boolean isAcquiring(String clientId) {
+        return acquisitions.has(clientId);
+    }
+
+    @Override
+    public void acquire(
+            String clientId,
+            long expiry,
+            @Nullable Will will,
+            boolean cleanStart,
+            AcquireCallback callback) {
+        FetchMode mode = cleanStart ? FetchMode.CLEAN : FetchMode.ALL;
+        acquisitions.acquire(clientId, router.owners.record(expiry, will), mode, callback);
+    }
+
+    @Override
+    public void update(SessionEntry entry, @Nullable Will will) {
+        if (entry.registration() == null) {
+            entry.registration(owned.get(entry.clientId()));
+        }
+        Registration registration = entry.registration();
+        if (registration != null) {
+            registration.record(entry.session().expiryInterval(), will);
+        }
+    }
+
+    @Override
+    public void claimWill(SessionEntry entry, Will will, Runnable publish) {
+        Registration registration = entry.registration();
+        if (registration == null) {
+            entry.deferWillClaim(() -> claimWill(entry, will, publish));
+        } else {
+            registration.claim(entry.session().expiryInterval(), will, publish);
+        }
+    }
+
+    /**
+     * Another node presumed this one dead and published the will. A connected client must
+     * reconnect, so that it can announce itself and has a will again.
+     */
+    void discardPublishedWill(SessionEntry entry) {
+        Session session = entry.session();
+        if (entry.takeDeferredWillClaim() != null) {
+            session.state().will(null);
+        }
+        Will will = entry.will();
+        Registration registration = entry.registration();
+        if (will == null || (registration != null && !registration.hasExposed(will))) {
+            return;
+        }
+        AttachedClient client = entry.client();
+        if (client != null) {
+            client.disconnect(
+                    ReasonCode.SERVER_BUSY,
+                    "this node was taken for lost and the will was published: connect again");
+        }
+        if (entry.takePendingWill() != null) {
+            session.footprint().replaceWill(null);
+            session.state().will(null);
+            if (registration != null) {
+                update(entry, null);
+            }
+        }
+    }
+
+    @Override
+    public void ended(String clientId) {
+        wiped.remove(clientId);
+        Ownership ownership = owned.remove(clientId);
+        if (ownership == null) {
+            router.orphans.review(clientId);
+        } else {
+            ownership.release();
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.registry.Facts;
+import io.rotamq.mqtt.Will;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which node owns the session of a client. The revision of the record is the epoch of the
+ * ownership: whoever holds an older one has lost the session.
+ *
+ * @param incarnation of the node's process that acquired it
+ * @param serial tells this acquisition from all others, on any node
+ * @param expiry Session Expiry Interval in seconds
+ * @param will to be published if the node is lost; whose write takes it out of the record decides
+ *     on it, and nobody else
+ * @param replaced what stood there before, if another wrote that; else null
+ * @param executor 0, or the serial of whoever took the owner for dead and published the will
+ */
+record OwnerRecord(
+        String node,
+        long incarnation,
+        long serial,
+        long expiry,
+        @Nullable Will will,
+        @Nullable Replaced replaced,
+        long executor) {
+    /** Bytes of payload and properties; a larger will is known to the node of its client alone. */
+    private static final int LARGEST_WILL = 128 * 1_024;
+
+    /**
+     * The last write of the owner before: by this one who got no answer to a write learns whether
+     * it was done.
+     */
+    record Replaced(long serial, long epoch) {}
+
+    OwnerRecord {
+        if (will != null && will.payload().length + will.properties().length > LARGEST_WILL) {
+            will = null;
+        }
+    }
+
+    /** The same ownership on other terms. */
+    OwnerRecord with(long newExpiry, @Nullable Will newWill) {
+        return new OwnerRecord(node, incarnation, serial, newExpiry, newWill, replaced, 0);
+    }
+
+    /** The same, written over a record of that epoch. */
+    OwnerRecord after(OwnerRecord before, long epoch) {
+        return new OwnerRecord(node, incarnation, serial, expiry, will, before.last(epoch), 0);
+    }
+
+    /** This record of that epoch, its will taken out by another node. */
+    OwnerRecord executedBy(long other, long epoch) {
+        return new OwnerRecord(node, incarnation, serial, expiry, null, last(epoch), other);
+    }
+
+    private @Nullable Replaced last(long epoch) {
+        return isExecuted() ? replaced : new Replaced(serial, epoch);
+    }
+
+    /** Whether the owner was taken for dead, and the will published for it. */
+    boolean isExecuted() {
+        return executor != 0;
+    }
+
+    /**
+     * The revision of the last write under a serial, as far as this record tells; else 0.
+     *
+     * @param epoch of this record
+     */
+    long lastWriteOf(long writer, long epoch) {
+        if (serial == writer && !isExecuted()) {
+            return epoch;
+        }
+        return replaced != null && replaced.serial() == writer ? replaced.epoch() : 0;
+    }
+
+    /** Seconds from the loss of the connection until the will is due [MQTT-3.1.2-8]. */
+    long willDelay() {
+        return will == null ? 0 : Math.min(will.delay(), expiry);
+    }
+
+    /**
+     * Whether the will is due when its client is back and nobody can tell how its connection ended:
+     * it is taken for lost just now [MQTT-3.1.3-9].
+     */
+    boolean isWillDue(boolean sessionEnds) {
+        return will != null && (sessionEnds || willDelay() == 0);
+    }
+
+    /** By which nodes speak of this will of this ownership; 0 if there is none. */
+    long seal() {
+        return will == null
+                ? 0
+                : (serial ^ (long) describe(will, new Facts()).toString().hashCode() << 1) | 1;
+    }
+
+    static OwnerRecord parse(String text) {
+        Facts facts = Facts.parse(text);
+        long replacedAt = facts.number("replaced-epoch", 0);
+        return new OwnerRecord(
+                facts.text("node", ""),
+                facts.number("incarnation", 0),
+                facts.number("serial", 0),
+                facts.number("expiry", 0),
+                will(facts),
+                replacedAt == 0 ? null : new Replaced(facts.number("replaced", 0), replacedAt),
+                facts.number("executor", 0));
+    }
+
+    private static @Nullable Will will(Facts facts) {
+        String topic = facts.text("will");
+        TopicName name =
+                topic == null ? null : TopicName.parse(topic.getBytes(StandardCharsets.UTF_8));
+        if (name == null) {
+            return null;
+        }
+        return new Will(
+                name,
+                bytes(facts, "will-payload"),
+                (int) facts.number("will-qos", 0),
+                facts.number("will-retain", 0) != 0,
+                facts.number("will-delay", 0),
+                facts.number("will-expiry", -1),
+                bytes(facts, "will-properties"));
+    }
+
+    private static byte[] bytes(Facts facts, String name) {
+        try {
+            return Base64.getUrlDecoder().decode(facts.text(name, ""));
+        } catch (IllegalArgumentException e) {
+            // Damaged: one record must not stop the node.
+            return new byte[0];
+        }
+    }
+
+    @Override
+    public String toString() {
+        Facts facts =
+                new Facts()
+                        .with("node", node)
+                        .with("incarnation", incarnation)
+                        .with("serial", serial)
+                        .with("expiry", expiry);
+        if (replaced != null) {
+            facts.with("replaced", replaced.serial()).with("replaced-epoch", replaced.epoch());
+        }
+        if (isExecuted()) {
+            facts.with("executor", executor);
+        }
+        return (will == null ? facts : describe(will, facts)).toString();
+    }
+
+    private static Facts describe(Will last, Facts facts) {
+        Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+        return facts.with("will", last.topic().toString())
+                .with("will-payload", base64.encodeToString(last.payload()))
+                .with("will-qos", last.qos())
+                .with("will-retain", last.retain() ? 1 : 0)
+                .with("will-delay", last.delay())
+                .with("will-expiry", last.messageExpiry())
+                .with("will-properties", base64.encodeToString(last.properties()));
+    }
+}

@@ -1,0 +1,123 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import java.util.List;
+
+/**
+ * Compares a shard's sessions with the registry: registers those without a record and fences those
+ * that another node owns. Owned by the shard.
+ */
+final class OwnershipReconciler {
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final MigrationRouter router;
+    private final MigrationLoop loop;
+    private final SessionLifecycle sessions;
+    private final OwnedSessions owned;
+    private final ReliableSender sender;
+    private final MessageForwarding forwarding;
+
+    OwnershipReconciler(
+            MigrationRouter router,
+            MigrationLoop loop,
+            SessionLifecycle sessions,
+            OwnedSessions owned,
+            ReliableSender sender,
+            MessageForwarding forwarding) {
+        this.router = router;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.owned = owned;
+        this.sender = sender;
+        this.forwarding = forwarding;
+    }
+
+    /** After a snapshot of the registry; {@code wiped} if it has lost its records. */
+    void reviewAll(boolean wiped) {
+        if (wiped) {
+            owned.registryWiped();
+        }
+        sessions.all().forEach(entry -> review(entry.clientId()));
+    }
+
+    void reviewLater(String clientId) {
+        loop.schedule(RETRY_MILLIS, () -> review(clientId));
+    }
+
+    void review(String clientId) {
+        SessionOwners owners = router.owners;
+        SessionEntry entry = sessions.find(clientId);
+        if (entry == null
+                || entry.isSuperseded()
+                || owned.isAcquiring(clientId)
+                || !owners.isTold()) {
+            return;
+        }
+        SessionOwners.Known owner = owners.owner(clientId);
+        Ownership ownership = owned.get(clientId);
+        if (owner != null && !owner.node().equals(router.peers.self())) {
+            entry.superseded(true);
+            sessions.takeOver(entry);
+            // The new owner may still fetch it, perhaps over a link that is not up yet.
+            loop.schedule(2 * router.cluster.settings().takeoverWait(), () -> notFetched(entry));
+        } else if (owner == null || ownership == null || ownership.isLost()) {
+            owned.acquisitions.claim(
+                    clientId,
+                    entry.session().expiryInterval(),
+                    present -> present == null || owners.isOwn(present),
+                    null);
+        } else if (owner.executed()) {
+            owned.discardPublishedWill(entry);
+        }
+    }
+
+    /** A live owner must confirm that it will not fetch the session: its request may be delayed. */
+    private void notFetched(SessionEntry entry) {
+        if (!isCurrent(entry)) {
+            return;
+        }
+        SessionOwners.Known owner = router.owners.owner(entry.clientId());
+        if (owner == null || router.peers.isSilent(owner.node())) {
+            fenceIfSuperseded(entry);
+            return;
+        }
+        Request request = loop.unsolicitedRequest(owner.node());
+        sender.ask(
+                request,
+                List.of(new Frame.Unclaimed(request.id(), entry.clientId())),
+                _ -> fenceIfSuperseded(entry));
+    }
+
+    private boolean isCurrent(SessionEntry entry) {
+        return entry.equals(sessions.find(entry.clientId()));
+    }
+
+    private void fenceIfSuperseded(SessionEntry entry) {
+        if (!entry.isSuperseded() || !isCurrent(entry)) {
+            return;
+        }
+        if (owned.isAcquiring(entry.clientId())) {
+            loop.schedule(RETRY_MILLIS, () -> fenceIfSuperseded(entry));
+            return;
+        }
+        owned.remove(entry.clientId());
+        fence(entry);
+    }
+
+    /** Ends a stale copy. Shared messages return to their groups; plain ones go to the owner. */
+    void fence(SessionEntry entry) {
+        if (entry.session().expiryInterval() == 0) {
+            sessions.discard(entry);
+            return;
+        }
+        sessions.evict(entry);
+        entry.takePendingWill();
+        if (entry.custody() == Custody.OFFERED) {
+            entry.session().relocation().doubt();
+        }
+        forwarding.endAndForward(entry);
+    }
+}

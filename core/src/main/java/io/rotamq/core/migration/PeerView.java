@@ -1,0 +1,72 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** The liveness of the other nodes, and the link to them. Any thread. */
+final class PeerView {
+    private final Cluster cluster;
+
+    PeerView(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    String self() {
+        return cluster.ports().node();
+    }
+
+    boolean isReachable(String node) {
+        return cluster.isReachable(node);
+    }
+
+    /** Whether the first connection to the node is still to come. */
+    boolean isExpected(String node) {
+        return cluster.isExpected(node);
+    }
+
+    /** The incarnation last connected to; 0 if none. */
+    long process(String node) {
+        return cluster.process(node);
+    }
+
+    /** Changes whenever the link goes up or down; no frame is lost in between. */
+    long stream(String node) {
+        return cluster.stream(node);
+    }
+
+    /** Milliseconds since the node was last heard; {@link Long#MAX_VALUE} if unknown. */
+    long silence(String node) {
+        return cluster.ports().link().silence(node);
+    }
+
+    boolean isSilent(String node) {
+        return silence(node) > cluster.settings().takeoverWait();
+    }
+
+    /** Whether the node is registered. */
+    boolean isLive(String node) {
+        return node.equals(self()) || cluster.isLive(node);
+    }
+
+    /** The registered nodes, this one included, sorted. */
+    List<String> live() {
+        List<String> all = new ArrayList<>(cluster.liveNodes());
+        all.add(self());
+        Collections.sort(all);
+        return all;
+    }
+
+    /** Whether this view includes that revision of the registry. */
+    boolean knows(long revision) {
+        return cluster.knows(revision);
+    }
+
+    /** False if the link does not take the frame now. */
+    boolean send(String node, Frame frame) {
+        return cluster.ports().link().send(node, frame) == Link.Sent.QUEUED;
+    }
+}

@@ -1,0 +1,165 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The acquisitions in progress, one per session, and the clients that wait for them. Owned by a
+ * shard.
+ */
+final class PendingAcquisitions {
+    private final MigrationLoop loop;
+    private final SessionOwners owners;
+    private final Outcome outcome;
+    private final Map<String, Attempt> attempts = new HashMap<>();
+
+    PendingAcquisitions(MigrationLoop loop, SessionOwners owners, Outcome outcome) {
+        this.loop = loop;
+        this.owners = owners;
+        this.outcome = outcome;
+    }
+
+    /** What is wanted of the node that had the session. */
+    enum FetchMode {
+        ALL,
+        /** That it ends the session. */
+        CLEAN,
+        /** It is here already, and its will stays in the record. */
+        NOTHING
+    }
+
+    /** Hears what becomes of it, on the shard. */
+    interface Outcome {
+        /** Those who wait do so until {@link #complete}. */
+        void owned(
+                String clientId, Ownership ownership, @Nullable OwnerRecord before, FetchMode mode);
+
+        /** Nobody waits any more. */
+        void refused(String clientId);
+    }
+
+    /** A client, and how it would ask for its session. */
+    private record Waiter(AcquireCallback callback, OwnerRecord wanted, FetchMode mode) {}
+
+    boolean has(String clientId) {
+        return attempts.containsKey(clientId);
+    }
+
+    boolean isEmpty() {
+        return attempts.isEmpty();
+    }
+
+    /** Gets the session of a client that connects, whoever owns it. */
+    void acquire(String clientId, OwnerRecord wanted, FetchMode mode, AcquireCallback callback) {
+        Attempt attempt = attempts.get(clientId);
+        if (attempt == null) {
+            new Attempt(clientId, wanted, mode, _ -> true, callback).begin();
+        } else {
+            attempt.others.add(new Waiter(callback, wanted, mode));
+        }
+    }
+
+    /**
+     * Gets a session that is here already, stored or handed over, and that nobody {@linkplain #has
+     * waits for}.
+     *
+     * @param free whether a record, or that there is none, lets this node have it
+     */
+    void claim(
+            String clientId,
+            long expiry,
+            Predicate<@Nullable OwnerRecord> free,
+            @Nullable AcquireCallback callback) {
+        new Attempt(clientId, owners.record(expiry, null), FetchMode.NOTHING, free, callback)
+                .begin();
+    }
+
+    void complete(String clientId) {
+        Attempt attempt = Objects.requireNonNull(attempts.remove(clientId));
+        if (attempt.first != null) {
+            attempt.first.acquired();
+        }
+        attempt.others.forEach(waiter -> waiter.callback().acquired());
+    }
+
+    private final class Attempt implements Acquisition.Bidder {
+        private final String clientId;
+        private final OwnerRecord wanted;
+        private final Predicate<@Nullable OwnerRecord> free;
+
+        /** They came later, and try for themselves if this attempt fails. */
+        private final List<Waiter> others = new ArrayList<>(0);
+
+        private FetchMode mode;
+        private @Nullable AcquireCallback first;
+
+        Attempt(
+                String clientId,
+                OwnerRecord wanted,
+                FetchMode mode,
+                Predicate<@Nullable OwnerRecord> free,
+                @Nullable AcquireCallback first) {
+            this.clientId = clientId;
+            this.wanted = wanted;
+            this.mode = mode;
+            this.free = free;
+            this.first = first;
+        }
+
+        void begin() {
+            attempts.put(clientId, this);
+            new Acquisition(clientId, owners, loop, this).begin();
+        }
+
+        @Override
+        public @Nullable OwnerRecord bid(@Nullable OwnerRecord present) {
+            if (!free.test(present)) {
+                return null;
+            }
+            return mode == FetchMode.NOTHING && present != null
+                    ? wanted.with(wanted.expiry(), present.will())
+                    : wanted;
+        }
+
+        /**
+         * Clients are not kept waiting, and the clean start of one that is refused ends nothing.
+         */
+        @Override
+        public void delayed(String reason) {
+            if (mode != FetchMode.NOTHING) {
+                mode = FetchMode.ALL;
+                refuseFirst(reason);
+            }
+            others.forEach(waiter -> waiter.callback().refused(reason));
+            others.clear();
+        }
+
+        private void refuseFirst(String reason) {
+            if (first != null) {
+                first.refused(reason);
+                first = null;
+            }
+        }
+
+        @Override
+        public void owned(Ownership ownership, @Nullable OwnerRecord before) {
+            outcome.owned(clientId, ownership, before, mode);
+        }
+
+        @Override
+        public void failed(String reason) {
+            attempts.remove(clientId);
+            refuseFirst(reason);
+            others.forEach(next -> acquire(clientId, next.wanted(), next.mode(), next.callback()));
+            if (others.isEmpty()) {
+                outcome.refused(clientId);
+            }
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.loop.Timers.Timer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Retries session frames while the link is full or down. Owned by a shard. */
+final class ReliableSender {
+    /** Bytes of a session that go in one frame. */
+    private static final int PIECE = 256 * 1_024;
+
+    /** The last one is repeated, and so kept small. */
+    private static final int LAST_PIECE = 4 * 1_024;
+
+    /** How long a node is tried after the last piece that was new to it, in milliseconds. */
+    static final long PATIENCE = 30_000;
+
+    /** The first and the longest pause before a question is repeated, in milliseconds. */
+    private static final long REPEAT = 500;
+
+    private static final long SLOWEST = 4_000;
+
+    /** Pause before a stream is tried that took nothing, in milliseconds. */
+    private static final long SOON = 20;
+
+    private final MigrationLoop loop;
+    private final PeerView others;
+    private final Map<Request, Errand> open = new LinkedHashMap<>();
+
+    ReliableSender(MigrationLoop loop, PeerView others) {
+        this.loop = loop;
+        this.others = others;
+    }
+
+    /** Makes the frame of one piece. */
+    interface Wrapping {
+        Frame wrap(List<Luggage.Item> items, boolean last);
+    }
+
+    /** Sends a frame once, as soon as the link takes it. */
+    void tell(String to, Frame frame) {
+        tell(to, frame, loop.now() + SLOWEST);
+    }
+
+    private void tell(String to, Frame frame, long deadline) {
+        if (!others.send(to, frame) && loop.now() < deadline) {
+            loop.schedule(SOON, () -> tell(to, frame, deadline));
+        }
+    }
+
+    /**
+     * Sends snapshot in pieces, and asks until the node says what became of it.
+     *
+     * @param answered told once; {@link Frame.Verdict#GONE} if that will never be known
+     */
+    void ask(Request request, Luggage snapshot, Wrapping wrapping, Consumer<Frame.Moved> answered) {
+        ask(request, frames(snapshot, wrapping), answered);
+    }
+
+    /**
+     * The same with any frames: the last is repeated, and all of them only if a stream has broken.
+     */
+    void ask(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
+        Errand errand = new Errand(request, frames, answered);
+        open.put(request, errand);
+        errand.send();
+    }
+
+    /** The answer is of no interest any more. */
+    void cancel(Request request) {
+        end(request);
+    }
+
+    /** An answer, to this shard or another. */
+    void answered(String from, Frame.Moved answer) {
+        Errand errand = end(new Request(from, answer.id()));
+        if (errand != null) {
+            errand.answered.accept(answer);
+        }
+    }
+
+    /** Nobody answers for the node any more. */
+    void dead(String node) {
+        open.keySet().stream()
+                .filter(each -> each.node().equals(node))
+                .toList()
+                .forEach(this::giveUp);
+    }
+
+    private void giveUp(Request request) {
+        answered(request.node(), new Frame.Moved(request.id(), Frame.Verdict.GONE, 0));
+    }
+
+    private @Nullable Errand end(Request request) {
+        Errand errand = open.remove(request);
+        if (errand != null && errand.timer != null) {
+            errand.timer.cancel();
+        }
+        return errand;
+    }
+
+    private final class Errand {
+        private final Request request;
+        private final List<Frame> frames;
+        private final Consumer<Frame.Moved> answered;
+        private long deadline = loop.now() + PATIENCE;
+        private long pause = REPEAT;
+        private long stream;
+        private int next;
+        private int furthest;
+        private @Nullable Timer timer;
+
+        Errand(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
+            this.request = request;
+            this.frames = frames;
+            this.answered = answered;
+        }
+
+        void send() {
+            if (loop.now() >= deadline) {
+                giveUp(request);
+                return;
+            }
+            long present = others.stream(request.node());
+            if (present != stream) {
+                stream = present;
+                next = 0;
+            }
+            while (next < frames.size() && others.send(request.node(), frames.get(next))) {
+                next++;
+            }
+            if (next > furthest) {
+                furthest = next;
+                deadline = loop.now() + PATIENCE;
+            }
+            if (next < frames.size()) {
+                timer = loop.schedule(SOON, this::send);
+                return;
+            }
+            next--;
+            timer = loop.schedule(pause, this::send);
+            pause = Math.min(SLOWEST, 2 * pause);
+        }
+    }
+
+    private static List<Frame> frames(Luggage snapshot, Wrapping wrapping) {
+        List<Frame> frames = new ArrayList<>();
+        List<Luggage.Item> piece = new ArrayList<>();
+        int size = 0;
+        List<Luggage.Item> items = snapshot.items();
+        int left = items.size();
+        for (Luggage.Item item : items) {
+            if (size >= (--left > 0 ? PIECE : LAST_PIECE)) {
+                frames.add(wrapping.wrap(piece, false));
+                piece = new ArrayList<>();
+                size = 0;
+            }
+            piece.add(item);
+            size += item.size();
+        }
+        frames.add(wrapping.wrap(piece, true));
+        return frames;
+    }
+
+    /** Sends an unsolicited transfer until it is answered. */
+    void push(Request request, Luggage content, Consumer<Frame.Moved> answered) {
+        String clientId = content.session().clientId();
+        ask(
+                request,
+                content,
+                (items, last) -> new Frame.Handover(request.id(), clientId, items, last),
+                answered);
+    }
+}

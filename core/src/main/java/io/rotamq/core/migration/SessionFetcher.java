@@ -1,0 +1,236 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches newly owned sessions from their previous owners, and settles the wills in their records.
+ * Giving up loses the session, so a slow node is awaited and only a silent or unreachable one is
+ * not. Owned by the shard of the connecting client.
+ */
+final class SessionFetcher {
+    /** How often it is looked whether the stream takes a question, in milliseconds. */
+    private static final long SOON = 20;
+
+    /** How long a stream that broke may take to come back, in milliseconds. */
+    private static final long GRACE = 300;
+
+    /**
+     * How often it is looked whether the node lives, and how often it is reminded, in milliseconds.
+     */
+    private static final long LOOK = 100;
+
+    private static final long REMIND = 500;
+
+    /** How long a session is waited for that is promised, in milliseconds. */
+    private static final long LONGEST = 300_000;
+
+    private final MigrationLoop loop;
+    private final PeerView others;
+    private final ReliableSender sender;
+    private final TransferReplies replies;
+    private final long patience;
+    private final Map<Request, Taking> open = new LinkedHashMap<>();
+
+    /**
+     * @param patience milliseconds for which a node may say nothing
+     */
+    SessionFetcher(
+            MigrationLoop loop,
+            PeerView others,
+            ReliableSender sender,
+            TransferReplies replies,
+            long patience) {
+        this.loop = loop;
+        this.others = others;
+        this.sender = sender;
+        this.replies = replies;
+        this.patience = patience;
+    }
+
+    /** Told once how it ended. */
+    interface Found {
+        /**
+         * The will has been seen to by now.
+         *
+         * @param snapshot null if there is no session to be had; else the request has to get a
+         *     verdict
+         */
+        void found(Request request, @Nullable Luggage snapshot);
+    }
+
+    /**
+     * Asks the node that a record named.
+     *
+     * @param clean whether the session is to end there
+     */
+    void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
+        Frame.Take question = new Frame.Take(loop.request(), clientId, epoch, clean, before.seal());
+        Taking taking = new Taking(before, question, found);
+        open.put(taking.request, taking);
+        taking.look();
+    }
+
+    /** A piece of a session that was asked for. */
+    void received(String from, Frame.Session piece) {
+        Request request = new Request(from, piece.id());
+
+        Taking taking = open.get(request);
+        if (taking != null) {
+            taking.add(piece);
+        } else if (piece.last()
+                && !piece.items().isEmpty()
+                && !replies.repeat(request, true, sender)) {
+            // An earlier process asked.
+            sender.tell(from, new Frame.Moved(piece.id(), Frame.Verdict.GONE, 0));
+        }
+    }
+
+    /** What was asked of a node that is gone is never answered. */
+    void dead(String node) {
+        open.values().stream()
+                .filter(each -> each.request.node().equals(node))
+                .toList()
+                .forEach(Taking::goWithout);
+    }
+
+    private final class Taking {
+        private final OwnerRecord before;
+        private final Frame.Take question;
+        private final Found found;
+        private final Request request;
+        private final long begun = loop.now();
+        private final List<Luggage.Item> items = new ArrayList<>();
+        private @Nullable Timer timer;
+        private long looked = begun;
+
+        /** When the node was last known to be there. */
+        private long alive = begun;
+
+        /** When it last said anything about this session. */
+        private long answered = begun;
+
+        private boolean asked;
+        private boolean promised;
+        private boolean willPublished;
+        private long askAgain = begun;
+
+        Taking(OwnerRecord before, Frame.Take question, Found found) {
+            this.before = before;
+            this.question = question;
+            this.found = found;
+            this.request = new Request(before.node(), question.id());
+        }
+
+        void look() {
+            long now = loop.now();
+            observe(now);
+            if (now >= askAgain) {
+                ask(now);
+            }
+            long left = alive + bearable() - now;
+            if (left <= 0
+                    || now - answered >= Math.max(patience, ReliableSender.PATIENCE)
+                    || now - begun >= LONGEST) {
+                goWithout();
+            } else {
+                timer = loop.schedule(Math.min(left, asked ? LOOK : SOON), this::look);
+            }
+        }
+
+        private void observe(long now) {
+            String node = request.node();
+            if (now - looked > LOOK + patience / 2) {
+                // It is this node that stood still.
+                alive = now;
+            } else if (isWanted() && (promised || others.isReachable(node))) {
+                alive = now - Math.min(now - alive, others.silence(node));
+            }
+            looked = now;
+        }
+
+        /** Whether anything is lost by going on without. */
+        private boolean isWanted() {
+            return !question.discard() && before.expiry() > 0;
+        }
+
+        private void ask(long now) {
+            if (others.send(request.node(), asked ? new Frame.Reminder(question) : question)) {
+                if (!asked) {
+                    alive = Math.max(alive, now + GRACE - patience);
+                }
+                asked = true;
+                askAgain = now + REMIND;
+            }
+        }
+
+        /** For how many milliseconds nothing need be known of the node. */
+        private long bearable() {
+            String node = request.node();
+            boolean soon =
+                    others.isReachable(node)
+                            || others.isExpected(node)
+                            || others.silence(node) < patience
+                            || !others.knows(question.epoch());
+            if (asked || soon) {
+                return patience;
+            }
+            return others.isLive(node) ? GRACE : 0;
+        }
+
+        void add(Frame.Session piece) {
+            boolean knows = others.process(request.node()) == before.incarnation();
+            if (knows && piece.willDue()) {
+                publishWill();
+            }
+            promised = true;
+            answered = loop.now();
+            if (isWanted() || !piece.items().isEmpty()) {
+                alive = answered;
+            }
+            items.addAll(piece.items());
+            boolean none = piece.last() && piece.items().isEmpty();
+            Luggage snapshot = piece.last() && !none ? Luggage.read(items) : null;
+            if (snapshot == null && !none) {
+                // More is to come; what a stream lost is sent again.
+                return;
+            }
+            if (snapshot != null) {
+                replies.begin(request);
+            }
+            end(!knows && before.isWillDue(question.discard()), snapshot);
+        }
+
+        /** The node does not answer: its client is served all the same. */
+        void goWithout() {
+            replies.refuse(request, sender);
+            end(before.isWillDue(question.discard()), null);
+        }
+
+        private void end(boolean willDue, @Nullable Luggage snapshot) {
+            open.remove(request);
+            if (timer != null) {
+                timer.cancel();
+            }
+            if (willDue) {
+                publishWill();
+            }
+            found.found(request, snapshot);
+        }
+
+        private void publishWill() {
+            Will will = before.will();
+            if (will != null && !willPublished) {
+                willPublished = true;
+                loop.publish(will, question.clientId());
+            }
+        }
+    }
+}

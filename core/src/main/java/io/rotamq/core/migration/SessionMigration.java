@@ -1,0 +1,132 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Composes session migration for one shard. Owned by the shard.
+ *
+ * <p>The registry decides which node owns a session; the revision of the owner record is the epoch.
+ * A CONNECT waits until its node is the owner and, if the previous owner is reachable, has fetched
+ * the session. A copy from before another node's ownership is never resumed.
+ */
+public final class SessionMigration {
+    final MigrationLoop loop;
+    final OwnedSessions owned;
+    final SessionFetcher fetcher;
+    final InboundTransfers inbound;
+    final OutboundTransfers outbound;
+    final ShutdownHandover handover;
+    final OwnershipReconciler reconciler;
+    private final MigrationRouter router;
+    private final SessionLifecycle sessions;
+    private final ReliableSender sender;
+    private final MessageForwarding forwarding;
+    private final SessionAcquirer acquirer;
+
+    SessionMigration(
+            MigrationRouter router, MigrationLoop loop, MigrationRouter.Participant shard) {
+        SessionSnapshots snapshots = shard.snapshots();
+        this.router = router;
+        this.loop = loop;
+        this.sessions = shard.sessions();
+        this.sender = new ReliableSender(loop, router.peers);
+        this.owned =
+                new OwnedSessions(
+                        router,
+                        new PendingAcquisitions(loop, router.owners, new AcquisitionResults()));
+        this.fetcher =
+                new SessionFetcher(
+                        loop,
+                        router.peers,
+                        sender,
+                        router.replies,
+                        router.cluster.settings().takeoverWait());
+        this.forwarding =
+                new MessageForwarding(router, loop, sessions, snapshots, sender, shard.crossing());
+        this.handover =
+                new ShutdownHandover(
+                        router.cluster, loop, sessions, snapshots, sender, forwarding, owned);
+        this.outbound =
+                new OutboundTransfers(
+                        router, loop, sessions, snapshots, sender, forwarding, handover);
+        this.inbound = new InboundTransfers(router, loop, sessions, snapshots, sender, owned);
+        this.reconciler =
+                new OwnershipReconciler(router, loop, sessions, owned, sender, forwarding);
+        this.acquirer =
+                new SessionAcquirer(router, loop, sessions, owned, fetcher, inbound, reconciler);
+        sessions.joinCluster(owned);
+    }
+
+    /** Another node has become a session's owner and asks for its state. */
+    void take(String from, Frame.Take take) {
+        String clientId = take.clientId();
+        Ownership ownership = owned.get(clientId);
+        boolean newer = ownership != null && ownership.epoch() > take.epoch();
+        if (owned.isAcquiring(clientId) && !newer) {
+            acquirer.defer(clientId, () -> take(from, take));
+            return;
+        }
+        SessionEntry entry = sessions.find(clientId);
+        if (newer && (entry == null || Objects.equals(entry.registration(), ownership))) {
+            outbound.deny(from, take);
+            return;
+        }
+        if (!newer) {
+            owned.remove(clientId);
+        }
+        // With a newer epoch here, the requester owned it in between: this node fetches it back.
+        outbound.take(from, take);
+    }
+
+    /**
+     * At shutdown, after the clients are disconnected, moves persistent sessions to other nodes.
+     *
+     * @return whether that is complete; call again until it is
+     */
+    public boolean handOver() {
+        inbound.close();
+        return (router.cluster.isLast() || handover.proceed()) && isIdle();
+    }
+
+    /** Whether no acquisition, transfer or registry write is in progress. */
+    public boolean isIdle() {
+        return owned.acquisitions.isEmpty()
+                && handover.isIdle()
+                && outbound.isIdle()
+                && forwarding.isIdle()
+                && router.owners.isSettled();
+    }
+
+    /** The number of forwarded messages that are unacknowledged, and only in memory. */
+    public int forwardedInFlight() {
+        return forwarding.inFlight();
+    }
+
+    void dead(String peer) {
+        fetcher.dead(peer);
+        inbound.dead(peer);
+        outbound.dead(peer);
+        sender.dead(peer);
+    }
+
+    private final class AcquisitionResults implements PendingAcquisitions.Outcome {
+        @Override
+        public void owned(
+                String clientId,
+                Ownership ownership,
+                @Nullable OwnerRecord before,
+                FetchMode mode) {
+            acquirer.owned(clientId, ownership, before, mode);
+        }
+
+        @Override
+        public void refused(String clientId) {
+            acquirer.refused(clientId);
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Cluster.OwnerFacts;
+import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which node owns the session of which client, as the registry says. Any thread: what is known is
+ * one map, answers come on the registry's threads.
+ */
+final class SessionOwners implements OwnerFacts {
+    /** Spreads serials over all numbers. */
+    private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
+
+    private final String self;
+    private final long incarnation;
+    private final Registry registry;
+    private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
+    private final DueWills dueWills = new DueWills();
+    private final AtomicLong serials;
+
+    /** Ownerships that have something to write. */
+    private final AtomicInteger changing = new AtomicInteger();
+
+    private volatile Listener listener = Listener.NOBODY;
+    private volatile boolean told;
+
+    /** What waits for that; guarded by this. */
+    private final List<Runnable> early = new ArrayList<>();
+
+    /** The latest revision that was told; the registry's thread only. */
+    private long latest;
+
+    SessionOwners(String self, long incarnation, Registry registry) {
+        this.self = self;
+        this.incarnation = incarnation;
+        this.registry = registry;
+        this.serials = new AtomicLong((self.hashCode() * MIX + incarnation) * MIX);
+    }
+
+    /**
+     * What is known of an owner.
+     *
+     * @param epoch revision of the record
+     * @param executed whether the node was taken for dead, and the will published
+     */
+    record Known(String node, long epoch, boolean executed) {}
+
+    /** Hears what others do to records; on the registry's thread. */
+    interface Listener {
+        Listener NOBODY = new Listener() {};
+
+        /** The record of a client is gone, or was written by another node. */
+        default void changed(String clientId) {}
+
+        /**
+         * All that is known was replaced.
+         *
+         * @param wiped whether the registry has lost its data, so that no epoch of before counts
+         */
+        default void replaced(boolean wiped) {}
+    }
+
+    /** What became of a change of a record that this node wrote. */
+    interface Changed {
+        void changed(long epoch);
+
+        /** It is not as it was at that epoch: what is there now. */
+        void conflicted(@Nullable OwnerRecord present, long epoch);
+
+        void failed(String reason);
+    }
+
+    void listen(Listener heard) {
+        listener = heard;
+    }
+
+    /** Whether the registry has told of the owners yet. */
+    boolean isTold() {
+        return told;
+    }
+
+    synchronized void whenTold(Runnable action) {
+        if (told) {
+            action.run();
+        } else {
+            early.add(action);
+        }
+    }
+
+    private synchronized void tell() {
+        told = true;
+        early.forEach(Runnable::run);
+        early.clear();
+    }
+
+    @Nullable Known owner(String clientId) {
+        return known.get(clientId);
+    }
+
+    int size() {
+        return known.size();
+    }
+
+    /** Calls {@code sink} with the owner of each session. */
+    void forEach(BiConsumer<String, Known> sink) {
+        known.forEach(sink);
+    }
+
+    /** Wills that are due here. */
+    DueWills dueWills() {
+        return dueWills;
+    }
+
+    /** The record for one attempt of this process to own a session. */
+    OwnerRecord record(long expiry, @Nullable Will will) {
+        return new OwnerRecord(self, incarnation, serial(), expiry, will, null, 0);
+    }
+
+    long serial() {
+        return serials.incrementAndGet() * MIX;
+    }
+
+    /** Whether a record names this node, whichever process of it. */
+    boolean isOwn(OwnerRecord record) {
+        return record.node().equals(self);
+    }
+
+    boolean isOfThisProcess(OwnerRecord record) {
+        return isOwn(record) && record.incarnation() == incarnation;
+    }
+
+    /** Whether the will is due that a record of this node held, of a session that is over. */
+    boolean leftWillDue(OwnerRecord own, boolean clean) {
+        return isOfThisProcess(own) ? dueWills.take(own.seal()) : own.isWillDue(clean);
+    }
+
+    String self() {
+        return self;
+    }
+
+    /** Why agreement is not to be had now; null if it may be. */
+    @Nullable String obstacle() {
+        return registry.state() instanceof Registry.State.Unreachable(String why) ? why : null;
+    }
+
+    void changeBegins() {
+        changing.incrementAndGet();
+    }
+
+    void changeEnds() {
+        changing.decrementAndGet();
+    }
+
+    /** Whether the registry has all that this node has to say of its sessions. */
+    boolean isSettled() {
+        return changing.get() == 0;
+    }
+
+    /**
+     * Changes the record of a session.
+     *
+     * @param record null to remove it
+     * @param epoch that the record has to have
+     */
+    void change(String clientId, @Nullable OwnerRecord record, long epoch, Changed changed) {
+        String value = record == null ? null : record.toString();
+        registry.write(
+                new Write(key(clientId), value, epoch, false),
+                new Registry.Answer() {
+                    @Override
+                    public void written(long revision) {
+                        if (record == null) {
+                            known.computeIfPresent(
+                                    clientId, (id, k) -> k.epoch() <= epoch ? null : k);
+                        } else {
+                            learn(clientId, of(record, revision));
+                        }
+                        changed.changed(revision);
+                    }
+
+                    @Override
+                    public void conflicted(@Nullable Entry present) {
+                        if (present == null) {
+                            changed.conflicted(null, Registry.ABSENT);
+                            return;
+                        }
+                        OwnerRecord there = OwnerRecord.parse(present.value());
+                        learn(clientId, of(there, present.revision()));
+                        changed.conflicted(there, present.revision());
+                    }
+
+                    @Override
+                    public void failed(String reason) {
+                        changed.failed(reason);
+                    }
+                });
+    }
+
+    /** Reads the whole record; null if there is none. */
+    void read(String clientId, Read read) {
+        registry.read(
+                key(clientId),
+                new Registry.Reading() {
+                    @Override
+                    public void found(@Nullable Entry entry) {
+                        read.found(
+                                entry == null ? null : OwnerRecord.parse(entry.value()),
+                                entry == null ? 0 : entry.revision());
+                    }
+
+                    @Override
+                    public void failed(String reason) {
+                        read.failed(reason);
+                    }
+                });
+    }
+
+    /** What {@link SessionOwners#read} found. */
+    interface Read {
+        void found(@Nullable OwnerRecord record, long epoch);
+
+        void failed(String reason);
+    }
+
+    @Override
+    public void snapshot(List<Entry> owners, long revision) {
+        boolean wiped = revision < latest;
+        latest = revision;
+        if (wiped) {
+            known.clear();
+        }
+        Set<String> there =
+                owners.stream().map(entry -> clientId(entry.key())).collect(Collectors.toSet());
+        for (Map.Entry<String, Known> entry : known.entrySet()) {
+            if (!there.contains(entry.getKey()) && entry.getValue().epoch() <= revision) {
+                known.remove(entry.getKey(), entry.getValue());
+            }
+        }
+        owners.forEach(entry -> learn(clientId(entry.key()), of(entry)));
+        tell();
+        listener.replaced(wiped);
+    }
+
+    @Override
+    public void changed(Registry.Change change, long revision) {
+        String clientId = clientId(change.key());
+        latest = revision;
+        switch (change) {
+            case Registry.Change.Written(Entry entry) -> {
+                Known now = of(entry);
+                learn(clientId, now);
+                if (now.executed() || !now.node().equals(self)) {
+                    listener.changed(clientId);
+                }
+            }
+            case Registry.Change.Removed _ -> {
+                known.computeIfPresent(
+                        clientId, (id, before) -> before.epoch() <= revision ? null : before);
+                listener.changed(clientId);
+            }
+        }
+    }
+
+    /** What is newer stays: answers and changes come on different threads. */
+    private void learn(String clientId, Known now) {
+        known.merge(clientId, now, (a, b) -> a.epoch() > b.epoch() ? a : b);
+    }
+
+    private static Known of(Entry entry) {
+        return of(OwnerRecord.parse(entry.value()), entry.revision());
+    }
+
+    private static Known of(OwnerRecord record, long epoch) {
+        return new Known(record.node(), epoch, record.isExecuted());
+    }
+
+    private static String key(String clientId) {
+        return new Keys.OfOwner(clientId).text();
+    }
+
+    private static String clientId(String key) {
+        return Keys.parse(key) instanceof Keys.OfOwner(String id) ? id : "";
+    }
+
+    @Override
+    public @Nullable String ownerNode(String clientId) {
+        Known owner = known.get(clientId);
+        return owner == null ? null : owner.node();
+    }
+}

@@ -1,0 +1,57 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.port.Clock;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Converts one shard's sessions to and from their transfer form. Owned by the shard. */
+public final class SessionSnapshots {
+    private final SessionLifecycle sessions;
+    private final Clock clock;
+    private final LongSupplier arrivals;
+
+    /** The latest identity of each message series that this node has seen, for deduplication. */
+    private final Supplier<List<Long>> highWaterMarks;
+
+    public SessionSnapshots(
+            SessionLifecycle sessions,
+            Clock clock,
+            LongSupplier arrivals,
+            Supplier<List<Long>> highWaterMarks) {
+        this.sessions = sessions;
+        this.clock = clock;
+        this.arrivals = arrivals;
+        this.highWaterMarks = highWaterMarks;
+    }
+
+    /** Copies an evicted session. */
+    Luggage snapshot(SessionEntry entry) {
+        return entry.session().relocation().pack(clock, entry.pendingWill(), highWaterMarks.get());
+    }
+
+    SessionEntry load(Luggage snapshot) {
+        SessionEntry entry = sessions.adopt(snapshot.session());
+        entry.session().relocation().unpack(snapshot, clock, arrivals);
+        return entry;
+    }
+
+    /** Removes the queued plain messages from an evicted session. */
+    Luggage drainQueued(SessionEntry entry, Custody custody) {
+        return entry.session().relocation().packRest(clock, custody);
+    }
+
+    void loadQueued(SessionEntry entry, Luggage messages) {
+        entry.session().relocation().unpackRest(messages, clock, arrivals);
+    }
+
+    /** Deletes the local copy of a session that has moved. */
+    void deleteMoved(SessionEntry entry) {
+        entry.session().footprint().replaceWill(null);
+        entry.session().relocation().depart();
+    }
+}

@@ -1,0 +1,153 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.lifecycle.ClusterSessions.Registration;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.Responsible;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offers a stopping node's persistent sessions, with their delayed wills, to other nodes. The
+ * registry lets only one of them accept. Owned by one shard.
+ */
+final class ShutdownHandover {
+    private static final long RETRY_MILLIS = 100;
+
+    // These limits leave room on the link for clients that are reconnecting elsewhere.
+    private static final int MAXIMUM_OFFERS = 512;
+    private static final long MAXIMUM_BYTES = 4L << 20;
+
+    private final Cluster cluster;
+    private final MigrationLoop loop;
+    private final SessionLifecycle sessions;
+    private final SessionSnapshots snapshots;
+    private final ReliableSender sender;
+    private final MessageForwarding forwarding;
+    private final OwnedSessions owned;
+    private final Map<String, Offer> offers = new HashMap<>();
+
+    ShutdownHandover(
+            Cluster cluster,
+            MigrationLoop loop,
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            ReliableSender sender,
+            MessageForwarding forwarding,
+            OwnedSessions owned) {
+        this.cluster = cluster;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
+        this.sender = sender;
+        this.forwarding = forwarding;
+        this.owned = owned;
+    }
+
+    /** An unaccepted offer; {@code bytes} is 0 while there is no successor to send it to. */
+    private record Offer(SessionEntry entry, Request request, long bytes, int refusals) {}
+
+    /** Offers more sessions; true once all are accepted. */
+    boolean proceed() {
+        boolean hasSuccessor = !cluster.heirs().isEmpty();
+        for (SessionEntry entry : sessions.all()) {
+            if (!hasSuccessor || offers.size() >= MAXIMUM_OFFERS || bytes() >= MAXIMUM_BYTES) {
+                break;
+            }
+            if (isReady(entry)) {
+                sessions.evict(entry);
+                offer(entry, 0);
+            }
+        }
+        return sessions.size() == 0 && offers.isEmpty();
+    }
+
+    /**
+     * The registry must have the current will, and the end of an earlier session must not release
+     * the record that the successor claims.
+     */
+    private boolean isReady(SessionEntry entry) {
+        Registration registration = entry.registration();
+        return registration != null
+                && registration.isSettled()
+                && owned.owns(entry.clientId())
+                && entry.client() == null
+                && !sessions.isEnding(entry.clientId());
+    }
+
+    private long bytes() {
+        return offers.values().stream().mapToLong(Offer::bytes).sum();
+    }
+
+    boolean isIdle() {
+        return bytes() == 0;
+    }
+
+    boolean isOffered(String clientId) {
+        return offers.containsKey(clientId);
+    }
+
+    /** Withdraws an offer and returns its session; null if there is none. */
+    @Nullable SessionEntry cancel(String clientId) {
+        Offer offer = offers.remove(clientId);
+        if (offer == null) {
+            return null;
+        }
+        sender.cancel(offer.request());
+        return offer.entry();
+    }
+
+    private void offer(SessionEntry entry, int refusals) {
+        String clientId = entry.clientId();
+        List<String> successors = cluster.heirs();
+        if (successors.isEmpty()) {
+            Offer unsent = new Offer(entry, new Request("", loop.request()), 0, refusals);
+            offers.put(clientId, unsent);
+            retry(unsent);
+            return;
+        }
+        int preferred = successors.indexOf(Responsible.of(clientId, successors));
+        String successor = successors.get((preferred + refusals) % successors.size());
+        Luggage snapshot = snapshots.snapshot(entry);
+        Offer offer =
+                new Offer(entry, loop.unsolicitedRequest(successor), snapshot.size(), refusals);
+        offers.put(clientId, offer);
+        entry.custody(Custody.OFFERED);
+        loop.afterCommit(
+                () -> {
+                    if (isOpen(offer)) {
+                        sender.push(offer.request(), snapshot, answer -> answered(offer, answer));
+                    }
+                });
+    }
+
+    private void answered(Offer offer, Frame.Moved answer) {
+        if (answer.verdict() != Frame.Verdict.ACCEPTED) {
+            retry(offer);
+            return;
+        }
+        offers.remove(offer.entry().clientId());
+        offer.entry().custody(Custody.GIVEN);
+        forwarding.start(offer.entry(), offer.request().node(), answer.revision());
+    }
+
+    private void retry(Offer offer) {
+        loop.schedule(
+                RETRY_MILLIS,
+                () -> {
+                    if (isOpen(offer)) {
+                        offer(offer.entry(), offer.refusals() + 1);
+                    }
+                });
+    }
+
+    private boolean isOpen(Offer offer) {
+        return offer.equals(offers.get(offer.entry().clientId()));
+    }
+}

@@ -1,0 +1,45 @@
+package io.rotamq.core.migration;
+
+import io.rotamq.core.link.Frame;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Caches the replies to transfers, which senders repeat until answered. Any thread: a session may
+ * change its shard between two repeats.
+ */
+final class TransferReplies {
+    private static final int REMEMBERED = 100_000;
+
+    /** Both guarded by this. */
+    private final Set<Request> open = new HashSet<>();
+
+    private final Map<Request, Frame.Moved> given = new BoundedMap<>(REMEMBERED);
+
+    /** It is all here, and will be answered. */
+    synchronized void begin(Request request) {
+        open.add(request);
+    }
+
+    synchronized void give(String to, Frame.Moved verdict, ReliableSender sender) {
+        Request request = new Request(to, verdict.id());
+        open.remove(request);
+        given.put(request, verdict);
+        sender.tell(to, verdict);
+    }
+
+    /** It is certain that nothing of it is taken. */
+    void refuse(Request request, ReliableSender sender) {
+        give(request.node(), new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0), sender);
+    }
+
+    /** Whether it was here before; then its last piece is answered as it was. */
+    synchronized boolean repeat(Request request, boolean last, ReliableSender sender) {
+        Frame.Moved verdict = given.get(request);
+        if (verdict != null && last) {
+            sender.tell(request.node(), verdict);
+        }
+        return verdict != null || open.contains(request);
+    }
+}

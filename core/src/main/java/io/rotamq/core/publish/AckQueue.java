@@ -1,0 +1,49 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.mqtt.Packet;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Sends a publisher's acknowledgements in publish order [MQTT-4.6.0-2], each once its publish is
+ * complete. Owned by the publisher's shard.
+ */
+public final class AckQueue {
+    private final Deque<Withheld> withheld = new ArrayDeque<>(0);
+    private final Sender sender;
+
+    public AckQueue(Sender sender) {
+        this.sender = sender;
+    }
+
+    /** Receives the acknowledgements that are due. */
+    public interface Sender {
+        void send(Packet packet, boolean storeFailed);
+    }
+
+    private record Withheld(Packet packet, Accepted publish) {}
+
+    /** True if the acknowledgement is withheld. */
+    public boolean acknowledge(Packet packet, Accepted publish) {
+        if (withheld.isEmpty() && publish.brakes().isEmpty() && publish.isComplete()) {
+            sender.send(packet, publish.hasFailed());
+            return false;
+        }
+        withheld.add(new Withheld(packet, publish));
+        return true;
+    }
+
+    /** Sends the acknowledgements that have become due; true if none is left. */
+    public boolean release() {
+        while (!withheld.isEmpty() && withheld.element().publish().isComplete()) {
+            Withheld first = withheld.remove();
+            sender.send(first.packet(), first.publish().hasFailed());
+        }
+        return withheld.isEmpty();
+    }
+
+    public int size() {
+        return withheld.size();
+    }
+}

@@ -1,0 +1,76 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.loop.ShardStorage;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.Dispatcher;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Message;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a publish that backlogs, memory or disk have no room for. Owned by one shard. */
+public final class Admission {
+    private final Dispatcher dispatcher;
+    private final MemoryBudget memory;
+    private final ShardStorage storage;
+    private final PublishPort shards;
+
+    public Admission(
+            Dispatcher dispatcher, MemoryBudget memory, ShardStorage storage, PublishPort shards) {
+        this.dispatcher = dispatcher;
+        this.memory = memory;
+        this.storage = storage;
+        this.shards = shards;
+    }
+
+    /** Null if the message is admitted. */
+    @Nullable Refused check(Routes.Match match, Message message, boolean storesPacketId) {
+        for (Group group : match.groups()) {
+            if (dispatcher.refuses(group, message)) {
+                group.countRefusal(DropReason.BACKLOG_REJECTED);
+                return Refused.BACKLOG_FULL;
+            }
+        }
+        if (message.qos() == 0) {
+            return null;
+        }
+        if (isExhausted(match, message.qos())) {
+            for (Group group : match.groups()) {
+                group.countRefusal(DropReason.MEMORY);
+            }
+            return Refused.MEMORY_FULL;
+        }
+        if (!storage.canStore() && (storesPacketId || needsStore(match, message))) {
+            return storage.hasFailed() ? Refused.STORE_FAILED : Refused.DISK_FULL;
+        }
+        return null;
+    }
+
+    /**
+     * A message that no group has to queue still passes, so full memory does not stop everybody.
+     */
+    boolean isExhausted(Routes.Match match, int qos) {
+        return memory.isExhausted() && (memory.isOverdrawn() || wouldQueue(match, qos));
+    }
+
+    private static boolean wouldQueue(Routes.Match match, int qos) {
+        for (Group group : match.groups()) {
+            if (group.waits(qos)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Exact but slow, so only asked when the store has no room. */
+    private boolean needsStore(Routes.Match match, Message message) {
+        for (long rest = match.shards() & shards.durableShards(); rest != 0; rest &= rest - 1) {
+            if (shards.hasPersistentSubscriber(Long.numberOfTrailingZeros(rest), message.topic())) {
+                return true;
+            }
+        }
+        return message.publish().retain() || Persistence.hasDurableGroup(match);
+    }
+}

@@ -1,0 +1,87 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.durable.Keep;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.session.PlainRoutes;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Dispatcher;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Passes a message to the shards, nodes and groups that it matches. Owned by one shard. */
+public final class FanOut {
+    private final EventLoop loop;
+    private final PublishPort shards;
+    private final PlainRoutes plain;
+    private final Dispatcher dispatcher;
+
+    /** Null on a standalone node. */
+    private final @Nullable Crossing crossing;
+
+    public FanOut(
+            EventLoop loop,
+            PublishPort shards,
+            PlainRoutes plain,
+            Dispatcher dispatcher,
+            @Nullable Crossing crossing) {
+        this.loop = loop;
+        this.shards = shards;
+        this.plain = plain;
+        this.dispatcher = dispatcher;
+        this.crossing = crossing;
+    }
+
+    /**
+     * Bit set of the shards that get the message through their mailboxes. This shard is served
+     * directly unless it has mail, which may hold earlier messages of the same client.
+     */
+    long postedShards(Routes.Match match) {
+        return loop.hasMail() ? match.shards() : match.shards() & ~(1L << loop.index());
+    }
+
+    void toShards(Routes.Match match, Message message, long posted) {
+        for (long rest = match.shards(); rest != 0; rest &= rest - 1) {
+            if ((posted & Long.lowestOneBit(rest)) == 0) {
+                plain.deliver(message);
+            } else {
+                shards.post(Long.numberOfTrailingZeros(rest), message);
+            }
+        }
+    }
+
+    /** Also starts tracking the copies sent to other nodes, until {@link #finish}. */
+    void toPeers(Routes.Match match, Message message) {
+        if (crossing != null) {
+            crossing.begin(message);
+            crossing.plain(match.peers(), message);
+        }
+    }
+
+    /** Returns the brakes of the groups that are behind. */
+    List<Brake> toGroups(Routes.Match match, Message message, boolean persistent) {
+        Archive archive = persistent ? loop.storage().archive() : null;
+        List<Brake> brakes = null;
+        for (Group group : match.groups()) {
+            Keep keep =
+                    archive != null && group.isDurable() ? archive.backlog(message, group) : null;
+            Brake brake = dispatcher.publish(group, message, keep);
+            if (brake != null) {
+                brakes = brakes == null ? new ArrayList<>(1) : brakes;
+                brakes.add(brake);
+            }
+        }
+        return brakes == null ? List.of() : brakes;
+    }
+
+    /** The answers that other nodes owe for the message; null if none. */
+    @Nullable Passage finish() {
+        return crossing == null ? null : crossing.end();
+    }
+}

@@ -1,0 +1,168 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.Stored;
+import io.rotamq.core.share.Archive;
+import io.rotamq.core.strategy.Message;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a publish atomic across shards. Each shard with persistent subscribers submits its delivery
+ * records; then the publisher's shard writes the message and, for QoS 2, the packet identifier. The
+ * store commits in order, so that last commit covers all. Owned by the publisher's shard.
+ */
+public final class PendingCommit {
+    private final PublishPort shards;
+    private final Archive archive;
+    private final Message message;
+    private final Stored stored;
+
+    private boolean mustCommit;
+
+    /** Null if no session published the message. */
+    private @Nullable SessionCommits origin;
+
+    /** Of a persistent session's QoS 2 publish; else 0. */
+    private int packetId;
+
+    private @Nullable Runnable extraRecord;
+    private @Nullable Runnable listener;
+    private boolean deliveriesSubmitted;
+    private boolean written;
+    private boolean settled;
+    private boolean failed;
+
+    /** Waits for the shards in the bit set {@code participants}. */
+    PendingCommit(PublishPort shards, Archive archive, Message message, long participants) {
+        this.shards = shards;
+        this.archive = archive;
+        this.message = message;
+        this.stored = new Stored(archive.numbers().next(), participants, this::completeLater);
+        message.store(null, stored);
+    }
+
+    /** The publish wrote a record that must be committed even if no delivery is stored. */
+    void mustCommit() {
+        mustCommit = true;
+    }
+
+    /** Stores the message after the session's earlier ones. */
+    public void orderAfter(SessionCommits session) {
+        origin = session;
+        session.unwritten.add(this);
+    }
+
+    /** Stores a QoS 2 packet identifier with the message. */
+    public void storePacketId(int identifier) {
+        packetId = identifier;
+        if (origin != null) {
+            origin.qos2.put(identifier, this);
+        }
+    }
+
+    /** Writes a record atomically with the message. */
+    public void writeWith(Runnable record) {
+        if (written) {
+            record.run();
+        } else {
+            extraRecord = record;
+        }
+    }
+
+    /** The publisher's shard has written its own deliveries. */
+    public void submit() {
+        if (stored.arrive()) {
+            complete();
+        }
+    }
+
+    /** Whether it has committed or failed. */
+    public boolean isSettled() {
+        return settled;
+    }
+
+    public boolean hasFailed() {
+        return failed;
+    }
+
+    /** Replaces the listener. */
+    public void onSettled(Runnable action) {
+        listener = action;
+    }
+
+    private void completeLater() {
+        shards.completeLater(this);
+    }
+
+    /** All shards have submitted their deliveries. */
+    public void complete() {
+        deliveriesSubmitted = true;
+        if (origin == null) {
+            write();
+            return;
+        }
+        Deque<PendingCommit> queue = origin.unwritten;
+        while (!queue.isEmpty() && queue.element().deliveriesSubmitted) {
+            queue.remove().write();
+        }
+    }
+
+    private void write() {
+        written = true;
+        boolean wrote = mustCommit;
+        boolean referenced = !stored.releaseIfAlone();
+        if (referenced) {
+            archive.put(message, stored);
+            wrote = true;
+        }
+        if (origin != null && awaitsPubrel(origin)) {
+            origin.session.state().recordOwned(packetId);
+            wrote = true;
+        }
+        if (extraRecord != null) {
+            extraRecord.run();
+        }
+        if (referenced) {
+            archive.journal().afterHanding(() -> archive.release(stored));
+        }
+        if (wrote) {
+            archive.journal().afterCommit(new Completion());
+        } else {
+            settle(false);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the identifier may have been reused
+    private boolean awaitsPubrel(SessionCommits publisher) {
+        return publisher.find(packetId) == this
+                && publisher.session.state().owns(packetId)
+                && !publisher.session.hasEnded();
+    }
+
+    private final class Completion implements Journal.Action {
+        @Override
+        public void committed() {
+            settle(false);
+        }
+
+        @Override
+        public void failed() {
+            settle(true);
+        }
+    }
+
+    private void settle(boolean failure) {
+        settled = true;
+        failed = failure;
+        if (origin != null) {
+            origin.qos2.remove(packetId, this);
+        }
+        if (!failure) {
+            shards.committed(stored);
+        }
+        if (listener != null) {
+            listener.run();
+        }
+    }
+}

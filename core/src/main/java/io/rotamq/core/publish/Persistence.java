@@ -1,0 +1,65 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.retained.RetainedWriter;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Message;
+import org.jspecify.annotations.Nullable;
+
+/** Begins the writes of an admitted message. Owned by one shard. */
+public final class Persistence {
+    private final @Nullable Archive archive;
+    private final PublishPort shards;
+    private final RetainedWriter retained;
+
+    public Persistence(@Nullable Archive archive, PublishPort shards, RetainedWriter retained) {
+        this.archive = archive;
+        this.shards = shards;
+        this.retained = retained;
+    }
+
+    /**
+     * Retains the message if asked to, and returns its commit; null if it needs none.
+     *
+     * @param posted bit set of the shards that get the message through their mailboxes
+     */
+    @Nullable PendingCommit begin(
+            Routes.Match match, Message message, long posted, boolean storesPacketId) {
+        boolean retain = message.publish().retain();
+        boolean persistent =
+                message.qos() > 0
+                        && (storesPacketId
+                                || retain
+                                || mayHavePersistentSubscriber(match, message)
+                                || hasDurableGroup(match));
+        PendingCommit commit = persistent ? begin(message, posted) : null;
+        if (retain) {
+            if (commit != null) {
+                commit.mustCommit();
+            }
+            retained.publish(message);
+        }
+        return commit;
+    }
+
+    /** Null without a store. */
+    @Nullable PendingCommit begin(Message message, long posted) {
+        return archive == null
+                ? null
+                : new PendingCommit(shards, archive, message, posted & shards.durableShards());
+    }
+
+    boolean mayHavePersistentSubscriber(Routes.Match match, Message message) {
+        return message.qos() > 0 && (match.shards() & shards.durableShards()) != 0;
+    }
+
+    static boolean hasDurableGroup(Routes.Match match) {
+        for (Group group : match.groups()) {
+            if (group.isDurable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,115 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.Brake;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
+
+/** The steps that every published message takes, whoever publishes it. Owned by one shard. */
+public final class PublishPipeline {
+    private final EventLoop loop;
+    private final MessageSequence sequence;
+    private final MatchCache matches;
+    private final Admission admission;
+    private final Persistence persistence;
+    private final FanOut fanOut;
+
+    public PublishPipeline(
+            EventLoop loop,
+            MessageSequence sequence,
+            MatchCache matches,
+            Admission admission,
+            Persistence persistence,
+            FanOut fanOut) {
+        this.loop = loop;
+        this.sequence = sequence;
+        this.matches = matches;
+        this.admission = admission;
+        this.persistence = persistence;
+        this.fanOut = fanOut;
+    }
+
+    /**
+     * Publishes a message. The caller must {@linkplain PendingCommit#submit submit} the result's
+     * commit, if it has one.
+     *
+     * @param storesPacketId whether it is a QoS 2 publish of a persistent session
+     */
+    public PublishResult publish(Publish publish, Publisher publisher, boolean storesPacketId) {
+        // Match first: admission depends on who would have to queue the message.
+        Routes.Match match = matches.match(publish.topic());
+        Message message = sequence.next(publish, publisher, loop.now());
+
+        // Admit: a refused message has no effect.
+        Refused refused = admission.check(match, message, storesPacketId);
+        if (refused != null) {
+            return refused;
+        }
+
+        // Persist: every write that the acknowledgement waits for begins here.
+        long posted = fanOut.postedShards(match);
+        PendingCommit commit = persistence.begin(match, message, posted, storesPacketId);
+
+        // Deliver: one copy per shard and node with plain subscribers, and one per group.
+        if (match.isEmpty()) {
+            loop.meter().count(Counter.NOT_MATCHED);
+            return Accepted.of(false, List.of(), commit, null);
+        }
+        fanOut.toShards(match, message, posted);
+        fanOut.toPeers(match, message);
+        List<Brake> brakes = fanOut.toGroups(match, message, commit != null);
+        Passage remoteAcks = fanOut.finish();
+
+        // Acknowledge: the publisher's AckQueue waits for these three conditions.
+        return Accepted.of(true, brakes, commit, remoteAcks);
+    }
+
+    /** Publishes a message that needs no acknowledgement, such as a will. */
+    public PublishResult publishUnacknowledged(Publish publish, Publisher publisher) {
+        PublishResult result = publish(publish, publisher, false);
+        if (result instanceof Accepted accepted && accepted.commit() != null) {
+            accepted.commit().submit();
+        }
+        return result;
+    }
+
+    /** Delivers another node's message to plain subscribers; that node serves the groups. */
+    public void publishForwarded(Message message, LocalShard.Taken callback) {
+        Routes.Match match = matches.match(message.topic());
+        boolean persistent = persistence.mayHavePersistentSubscriber(match, message);
+        if (persistent && !loop.storage().canStore()) {
+            callback.failed();
+            return;
+        }
+        long posted = fanOut.postedShards(match);
+        PendingCommit commit = persistent ? persistence.begin(message, posted) : null;
+        fanOut.toShards(match, message, posted);
+        if (commit == null) {
+            callback.taken();
+            return;
+        }
+        commit.onSettled(
+                () -> {
+                    if (commit.hasFailed()) {
+                        callback.failed();
+                    } else {
+                        callback.taken();
+                    }
+                });
+        commit.submit();
+    }
+
+    /** Whether a publish to the topic would be refused for lack of memory. */
+    public boolean isExhausted(TopicName topic, int qos) {
+        return admission.isExhausted(matches.match(topic), qos);
+    }
+}

@@ -1,0 +1,23 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.durable.Stored;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.TopicName;
+
+/** How one shard's publish path reaches the other shards. */
+public interface PublishPort {
+    /** Bit set of the shards that have persistent sessions. */
+    long durableShards();
+
+    /** Whether a persistent session on that shard has a plain subscription to the topic. */
+    boolean hasPersistentSubscriber(int shard, TopicName topic);
+
+    /** Posts a message to the plain subscribers of a shard. */
+    void post(int shard, Message message);
+
+    /** Has {@link PendingCommit#complete} called on this shard; any shard. */
+    void completeLater(PendingCommit commit);
+
+    /** Notifies the shards that wait for a message's commit. */
+    void committed(Stored stored);
+}

@@ -1,0 +1,80 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.share.Brake;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome of a publish. */
+public sealed interface PublishResult {
+    /**
+     * The message was routed, and may be acknowledged once it {@link #isComplete}.
+     *
+     * @param matched whether any subscription matches
+     * @param brakes back-pressure from groups that are behind
+     * @param commit null if nothing is stored
+     * @param remoteAcks null if no other node has to answer
+     */
+    record Accepted(
+            boolean matched,
+            List<Brake> brakes,
+            @Nullable PendingCommit commit,
+            @Nullable Passage remoteAcks)
+            implements PublishResult {
+        /** Matched, with nothing to wait for. Shared, so that the usual case allocates nothing. */
+        public static final Accepted COMPLETE = new Accepted(true, List.of(), null, null);
+
+        private static final Accepted UNMATCHED = new Accepted(false, List.of(), null, null);
+
+        public static Accepted of(
+                boolean matched,
+                List<Brake> brakes,
+                @Nullable PendingCommit commit,
+                @Nullable Passage remoteAcks) {
+            if (brakes.isEmpty() && commit == null && remoteAcks == null) {
+                return matched ? COMPLETE : UNMATCHED;
+            }
+            return new Accepted(matched, brakes, commit, remoteAcks);
+        }
+
+        boolean isComplete() {
+            for (int i = 0; i < brakes.size(); i++) {
+                if (brakes.get(i).isOn()) {
+                    return false;
+                }
+            }
+            return (commit == null || commit.isSettled())
+                    && (remoteAcks == null || remoteAcks.isSettled());
+        }
+
+        boolean hasFailed() {
+            return commit != null && commit.hasFailed();
+        }
+    }
+
+    /** Nobody received the message. */
+    enum Refused implements PublishResult {
+        BACKLOG_FULL(DropReason.BACKLOG_REJECTED, "the backlog of a share group is full"),
+        MEMORY_FULL(DropReason.MEMORY, "the broker holds as many messages as it may"),
+        DISK_FULL(DropReason.STORAGE, "the disk is nearly full"),
+        STORE_FAILED(DropReason.STORAGE, "the broker cannot store anything: its disk failed");
+
+        private final DropReason dropReason;
+        private final String reason;
+
+        Refused(DropReason dropReason, String reason) {
+            this.dropReason = dropReason;
+            this.reason = reason;
+        }
+
+        public DropReason dropReason() {
+            return dropReason;
+        }
+
+        /** The text for the publisher. */
+        public String reason() {
+            return reason;
+        }
+    }
+}

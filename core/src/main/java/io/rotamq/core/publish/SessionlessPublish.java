@@ -1,0 +1,99 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.share.Brake;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
+
+/** One publish without an MQTT session, until it is answered. Owned by its shard. */
+public final class SessionlessPublish implements ThrottledPublishers.Throttled {
+    private static final Puback ACK = new Puback(1, ReasonCode.SUCCESS, Details.NONE);
+
+    private final PublishPipeline pipeline;
+    private final ThrottledPublishers throttled;
+    private final Meter meter;
+    private final Callback callback;
+    private final AckQueue acks = new AckQueue((_, storeFailed) -> answer(storeFailed));
+    private boolean matched;
+
+    public SessionlessPublish(
+            PublishPipeline pipeline,
+            ThrottledPublishers throttled,
+            Meter meter,
+            Callback callback) {
+        this.pipeline = pipeline;
+        this.throttled = throttled;
+        this.meter = meter;
+        this.callback = callback;
+    }
+
+    /** Exactly one method is called, on the shard. */
+    public interface Callback {
+        /** An MQTT client would have its acknowledgement now. */
+        void accepted(boolean matched);
+
+        /** A permanent refusal. */
+        void forbidden(String reason);
+
+        /** A temporary refusal: publish again later. */
+        void refused(String reason);
+    }
+
+    public void publish(Publish publish, Publisher publisher) {
+        if (TopicPermissions.isReserved(publish.topic())) {
+            callback.forbidden(TopicPermissions.RESERVED_TOPIC);
+            return;
+        }
+        meter.count(Counter.SUBMITTED);
+        meter.add(Counter.BYTES_RECEIVED, publish.payload().length);
+        switch (pipeline.publish(publish, publisher, false)) {
+            case Accepted accepted -> await(accepted, publish.qos());
+            case Refused refused -> refuse(refused);
+        }
+    }
+
+    private void await(Accepted accepted, int qos) {
+        matched = accepted.matched();
+        PendingCommit commit = accepted.commit();
+        if (commit != null) {
+            commit.onSettled(acks::release);
+            commit.submit();
+        }
+        if (qos == 0) {
+            callback.accepted(matched);
+            return;
+        }
+        if (accepted.remoteAcks() != null) {
+            accepted.remoteAcks().waits(acks::release);
+        }
+        if (acks.acknowledge(ACK, accepted) && !accepted.brakes().isEmpty()) {
+            meter.count(Counter.ACKS_WITHHELD);
+            throttled.add(this);
+        }
+    }
+
+    @Override
+    public boolean relieved(Brake brake) {
+        return acks.release();
+    }
+
+    private void answer(boolean storeFailed) {
+        throttled.remove(this);
+        if (storeFailed) {
+            refuse(Refused.STORE_FAILED);
+        } else {
+            callback.accepted(matched);
+        }
+    }
+
+    private void refuse(Refused refused) {
+        meter.drop(refused.dropReason());
+        callback.refused(refused.reason());
+    }
+}

@@ -1,0 +1,35 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides who may publish to a topic. */
+public final class TopicPermissions {
+    static final String RESERVED_TOPIC = "topics of the broker cannot be published to";
+
+    private static final List<String> RESERVED = List.of("$SYS", "$share", "$queue");
+
+    private TopicPermissions() {}
+
+    /** Why the client may not publish to the topic, directly or by a will; null if it may. */
+    public static @Nullable String denial(Authorizer authorizer, Identity client, TopicName topic) {
+        if (isReserved(topic)) {
+            return RESERVED_TOPIC;
+        }
+        return authorizer.publish(client, topic) instanceof Authorizer.Decision.Denied(var reason)
+                ? reason
+                : null;
+    }
+
+    static boolean isReserved(TopicName topic) {
+        if (!topic.startsWithDollar()) {
+            return false;
+        }
+        String name = topic.toString();
+        int slash = name.indexOf('/');
+        return RESERVED.contains(slash < 0 ? name : name.substring(0, slash));
+    }
+}

@@ -1,0 +1,116 @@
+package io.rotamq.core.recovery;
+
+import io.rotamq.core.durable.BacklogRecord;
+import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.Numbers;
+import io.rotamq.core.durable.StartsRecord;
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.port.Store.Kind;
+import io.rotamq.core.publish.MessageSequence;
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.StoredMessages;
+import java.util.List;
+
+/**
+ * Reads the store in dependency order, on one thread, before the shards run. Work that depends on
+ * the time or involves other shards is queued for each shard's first turn.
+ *
+ * <p>A reference to a missing message belongs to a publish that was never acknowledged, and is
+ * deleted; so is a message without references.
+ */
+public final class Recovery {
+    private final Store store;
+    private final Numbers numbers;
+    private final Routes routes;
+    private final RetainedStore retained;
+    private final BacklogRecovery backlogs;
+    private final List<Target> shards;
+
+    /** Deletions and corrections, written before anything else. */
+    private final Batch repairs = new Batch();
+
+    public Recovery(
+            Store store,
+            Numbers numbers,
+            Routes routes,
+            RetainedStore retained,
+            BacklogRecovery backlogs,
+            List<Target> shards) {
+        this.store = store;
+        this.numbers = numbers;
+        this.routes = routes;
+        this.retained = retained;
+        this.backlogs = backlogs;
+        this.shards = shards;
+    }
+
+    /** The parts of one shard that recovery fills. */
+    public record Target(EventLoop loop, SessionLifecycle sessions, MessageSequence sequence) {}
+
+    public void run(Store.Progress progress) {
+        Target first = shards.getFirst();
+        Clock clock = first.loop().clock();
+        StoredMessages messages = new StoredMessages(clock, () -> first.sequence().nextIdentity(1));
+        SessionRecovery sessions = new SessionRecovery(shards, messages, backlogs, repairs);
+        RetainedRecovery retainedMessages =
+                new RetainedRecovery(retained, sessions, clock, repairs);
+
+        countStart();
+        store.forEach(Kind.SESSION, sessions::session, progress);
+        store.forEach(Kind.SUBSCRIPTION, sessions::subscription, progress);
+        sessions.restoreSubscriptions();
+        store.forEach(Kind.INBOUND, sessions::inbound, progress);
+        store.forEach(Kind.RETAINED, retainedMessages::message, progress);
+        store.forEach(Kind.REPLAY, retainedMessages::replay, progress);
+        retainedMessages.finishReplay();
+        store.forEach(
+                Kind.MESSAGE,
+                (key, value) -> messages.add(MessageRecord.read(key, value)),
+                progress);
+        store.forEach(Kind.DELIVERY, sessions::delivery, progress);
+        store.forEach(
+                Kind.BACKLOG,
+                (key, value) -> backlogs.restore(BacklogRecord.read(key, value), messages, repairs),
+                progress);
+        messages.forEachOrphan(number -> MessageRecord.delete(repairs, number));
+
+        long lastArrival = Math.max(retainedMessages.lastArrival(), messages.lastArrival());
+        long now = clock.millis();
+        shards.forEach(shard -> shard.sequence().startAfter(lastArrival, now));
+        store.write(repairs.essential(), Unawaited.INSTANCE);
+        sessions.resume();
+        backlogs.fill();
+    }
+
+    /** Record numbers include the count of starts, so that none is reused. */
+    private void countStart() {
+        long[] starts = new long[1];
+        store.forEach(
+                Kind.META,
+                (key, value) -> {
+                    if (StartsRecord.isKey(key)) {
+                        starts[0] = StartsRecord.read(value).starts();
+                    }
+                });
+        StartsRecord next = new StartsRecord(starts[0] + 1);
+        next.put(repairs);
+        numbers.start(next.starts());
+        routes.startGenerations(numbers.next());
+    }
+
+    /** A failure shows with the next commit. */
+    private enum Unawaited implements Store.Commit {
+        INSTANCE;
+
+        @Override
+        public void committed() {}
+
+        @Override
+        public void failed(Store.Failure failure) {}
+    }
+}

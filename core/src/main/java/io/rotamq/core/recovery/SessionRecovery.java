@@ -1,0 +1,172 @@
+package io.rotamq.core.recovery;
+
+import io.rotamq.core.durable.BacklogRecord;
+import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.InboundRecord;
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.session.Restoration;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.share.StoredMessages;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Restores sessions with their subscriptions, deliveries and wills. */
+final class SessionRecovery {
+    private final List<Recovery.Target> shards;
+    private final StoredMessages messages;
+    private final BacklogRecovery backlogs;
+    private final Batch repairs;
+    private final Map<Long, SessionEntry> entries = new HashMap<>();
+    private final Set<String> clientIds = new HashSet<>();
+    private final List<SubscriptionRecord> subscriptions = new ArrayList<>();
+
+    /** Wills that the previous process was publishing. */
+    private final List<SessionRecord> wills = new ArrayList<>();
+
+    /** Sessions that had been sent to a new owner, which may have received them. */
+    private final Set<Long> transferred = new HashSet<>();
+
+    private @Nullable Session restoring;
+    private @Nullable Restoration restoration;
+
+    SessionRecovery(
+            List<Recovery.Target> shards,
+            StoredMessages messages,
+            BacklogRecovery backlogs,
+            Batch repairs) {
+        this.shards = shards;
+        this.messages = messages;
+        this.backlogs = backlogs;
+        this.repairs = repairs;
+    }
+
+    @Nullable Session find(long id) {
+        SessionEntry entry = entries.get(id);
+        return entry == null ? null : entry.session();
+    }
+
+    void session(byte[] key, byte[] value) {
+        SessionRecord record = SessionRecord.read(key, value);
+        if (record.isWill()) {
+            wills.add(record);
+        } else if (record.custody() == Custody.GIVEN) {
+            transferred.add(record.id());
+            SessionRecord.delete(repairs, record.id(), true);
+        } else if (clientIds.add(record.clientId())) {
+            entries.put(record.id(), shardOf(record.clientId()).sessions().restore(record));
+        } else {
+            // Not expected: a session is deleted no later than its successor is written.
+            SessionRecord.delete(repairs, record.id(), true);
+            SessionRecord.deleteDeliveries(repairs, record.id());
+        }
+    }
+
+    private Recovery.Target shardOf(String clientId) {
+        return shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
+    }
+
+    void subscription(byte[] key, byte[] value) {
+        subscriptions.add(SubscriptionRecord.read(key, value));
+    }
+
+    /** In order of creation, which is the order of a group's members. */
+    void restoreSubscriptions() {
+        subscriptions.sort(
+                Comparator.comparingLong(
+                        record ->
+                                record.filter().isShared() ? record.since() : record.generation()));
+        for (SubscriptionRecord record : subscriptions) {
+            Session session = find(record.session());
+            if (session == null) {
+                SubscriptionRecord.delete(repairs, record.session(), record.filter());
+            } else {
+                session.restoration().restore(record);
+            }
+        }
+        subscriptions.clear();
+    }
+
+    void inbound(byte[] key, byte[] value) {
+        InboundRecord record = InboundRecord.read(key, value);
+        Session session = find(record.session());
+        if (session == null) {
+            record.delete(repairs);
+        } else {
+            session.state().own(record.packetId());
+        }
+    }
+
+    void delivery(byte[] key, byte[] value) {
+        DeliveryRecord record = DeliveryRecord.read(key, value);
+        Session session = find(record.session());
+        Message message = messages.get(record.message());
+        if (session != null && message != null) {
+            restoration(session).restore(record, message);
+            return;
+        }
+        DeliveryRecord.delete(repairs, record.session(), record.sequence());
+        if (message != null) {
+            redispatch(record, message);
+        }
+    }
+
+    /** Returns an ended session's delivery to its group, unless that could duplicate QoS 2. */
+    private void redispatch(DeliveryRecord record, Message message) {
+        boolean shared = !record.group().isEmpty();
+        boolean qos1 = Math.min(record.terms().qos(), message.qos()) == 1;
+        if (transferred.contains(record.session())) {
+            Meter meter = shards.getFirst().loop().meter();
+            if (!shared || !qos1) {
+                meter.drop(DropReason.UNCERTAIN);
+                return;
+            }
+            meter.count(Counter.CLUSTER_UNCERTAIN);
+        }
+        if (shared && (qos1 || record.stage() == DeliveryRecord.Stage.WAITING)) {
+            BacklogRecord returned = new BacklogRecord(record.group(), record.message(), false);
+            returned.put(repairs);
+            backlogs.restore(returned, messages, repairs);
+        }
+    }
+
+    /** A session's deliveries are adjacent in the store. */
+    private Restoration restoration(Session session) {
+        if (restoration == null || !session.equals(restoring)) {
+            restoration = session.restoration();
+            restoring = session;
+        }
+        return restoration;
+    }
+
+    /** Queues the wills first, so that they precede those of the same clients' later sessions. */
+    void resume() {
+        for (SessionRecord will : wills) {
+            Recovery.Target shard = shardOf(will.clientId());
+            shard.loop().execute(() -> shard.sessions().wills().publishDetached(will));
+        }
+        for (SessionEntry entry : entries.values()) {
+            if (entry.custody() == Custody.OFFERED) {
+                // Suspended until the registry says whether another node accepted it.
+                entry.session().relocation().wasOffered();
+            } else {
+                Recovery.Target shard = shardOf(entry.clientId());
+                Runnable redispatch = entry.session().lost();
+                shard.loop().execute(() -> shard.sessions().resumeOffline(entry, redispatch));
+            }
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.rotamq.core.retained;
+
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.RetainedDigest;
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.RetainedWanted;
+import io.rotamq.core.link.Frame.Version;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.link.Link.Sent;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The anti-entropy state for one peer: digests, requests and changes still to send. Owned by the
+ * first shard, except for {@link #arrived}.
+ */
+final class PeerSync {
+    /** Of a digest and of a question. */
+    static final int PIECE = 200 << 10;
+
+    /** What a topic takes there besides its name. */
+    static final long ELEMENT = 32;
+
+    /** Of one tick: other messages for the peer must not wait long behind those. */
+    private static final long PORTION = 1 << 20;
+
+    private final String peer;
+    private final Link link;
+    private final RetainedStore topics;
+
+    /** Topics whose last change it is to be sent. */
+    private final Set<String> unsent = new LinkedHashSet<>();
+
+    /** Topics of which it is to hear that there is a newer version. */
+    private final Set<String> adverts = new LinkedHashSet<>();
+
+    private final Set<String> requests = new LinkedHashSet<>();
+
+    /** What it said that it has and did not send yet. */
+    private final Map<String, Version> awaited = new ConcurrentHashMap<>();
+
+    /** The latest topic of the digest that is being sent; null if none is. */
+    private @Nullable String digested;
+
+    private long left = PORTION;
+    private boolean up;
+
+    PeerSync(String peer, Link link, RetainedStore topics) {
+        this.peer = peer;
+        this.link = link;
+        this.topics = topics;
+    }
+
+    /** What was on its way before is lost: it hears of all versions, and is asked again. */
+    void up() {
+        up = true;
+        unsent.clear();
+        adverts.clear();
+        digested = "";
+        requests.addAll(awaited.keySet());
+        flush();
+    }
+
+    void down() {
+        up = false;
+        unsent.clear();
+        adverts.clear();
+        requests.clear();
+        digested = null;
+    }
+
+    void dead() {
+        down();
+        awaited.clear();
+    }
+
+    void tick() {
+        left = PORTION;
+        flush();
+    }
+
+    /** It hears of all versions once more. */
+    void digest() {
+        if (up) {
+            digested = "";
+            flush();
+        }
+    }
+
+    /** It is to be sent these; without a stream it learns with the next one. */
+    void enqueue(List<String> more) {
+        if (up) {
+            unsent.addAll(more);
+            flush();
+        }
+    }
+
+    void advertise(String topic) {
+        if (up) {
+            adverts.add(topic);
+            flush();
+        }
+    }
+
+    /** It has these, which are newer than what is here. */
+    void offered(List<Known> more) {
+        for (Known known : more) {
+            awaited.put(known.topic(), known.version());
+            requests.add(known.topic());
+        }
+        flush();
+    }
+
+    /** It may have these: another node had them and cannot be reached any more. */
+    void ask(Set<String> more) {
+        if (up) {
+            requests.addAll(more);
+            flush();
+        }
+    }
+
+    /** Whether it will send that version or a newer one, so that nobody else need do it. */
+    boolean willSend(Known known) {
+        Version coming = awaited.get(known.topic());
+        return up && coming != null && coming.compareTo(known.version()) >= 0;
+    }
+
+    Set<String> awaited() {
+        return awaited.keySet();
+    }
+
+    /** Something came from it; true if it had been asked. Any shard. */
+    boolean arrived(String topic, Version version) {
+        Version expected = awaited.get(topic);
+        return expected != null
+                && version.compareTo(expected) >= 0
+                && awaited.remove(topic, expected);
+    }
+
+    /** Says what there is to say, within the portion of a tick. */
+    private void flush() {
+        while (up && left > 0) {
+            long said = sendNext();
+            if (said == 0) {
+                return;
+            }
+            left -= said;
+        }
+    }
+
+    /** Bytes; 0 if there is nothing to say, or the link takes nothing now. */
+    private long sendNext() {
+        if (!requests.isEmpty()) {
+            return sendRequests();
+        } else if (digested != null) {
+            return sendDigest(digested);
+        } else if (!adverts.isEmpty()) {
+            return sendAdverts();
+        }
+        return unsent.isEmpty() ? 0 : sendChange(unsent.iterator().next());
+    }
+
+    private long sendRequests() {
+        List<String> piece = piece(requests);
+        if (!send(new RetainedWanted(piece))) {
+            return 0;
+        }
+        piece.forEach(requests::remove);
+        return weight(piece);
+    }
+
+    private long sendDigest(String after) {
+        List<Known> piece = topics.known(after, PIECE);
+        if (!send(new RetainedDigest(piece, piece.isEmpty()))) {
+            return 0;
+        }
+        digested = piece.isEmpty() ? null : piece.getLast().topic();
+        return ELEMENT + weight(piece.stream().map(Known::topic).toList());
+    }
+
+    private long sendAdverts() {
+        List<String> piece = piece(adverts);
+        List<Known> known = new ArrayList<>();
+        for (String topic : piece) {
+            Known one = topics.known(topic);
+            if (one != null) {
+                known.add(one);
+            }
+        }
+        if (!known.isEmpty() && !send(new RetainedDigest(known, false))) {
+            return 0;
+        }
+        piece.forEach(adverts::remove);
+        return weight(piece);
+    }
+
+    private long sendChange(String topic) {
+        Frame.Retained change = topics.latest(topic);
+        if (change != null && !send(change)) {
+            return 0;
+        }
+        unsent.remove(topic);
+        return ELEMENT
+                + topic.length()
+                + (change == null ? 0 : change.message().publish().payload().length);
+    }
+
+    private boolean send(Frame frame) {
+        return link.send(peer, frame) == Sent.QUEUED;
+    }
+
+    private static List<String> piece(Set<String> from) {
+        List<String> piece = new ArrayList<>();
+        long size = 0;
+        for (Iterator<String> all = from.iterator(); all.hasNext() && size < PIECE; ) {
+            String topic = all.next();
+            piece.add(topic);
+            size += ELEMENT + topic.length();
+        }
+        return piece;
+    }
+
+    private static long weight(List<String> piece) {
+        return piece.stream().mapToLong(topic -> ELEMENT + topic.length()).sum();
+    }
+}

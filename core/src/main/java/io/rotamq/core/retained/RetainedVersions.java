@@ -1,0 +1,144 @@
+package io.rotamq.core.retained;
+
+import io.rotamq.core.link.Frame.RetainedDigest.Known;
+import io.rotamq.core.link.Frame.Version;
+import io.rotamq.core.port.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which change of a topic's retained message is the latest that a node of a cluster knows. Topics
+ * without a message are remembered for a while, so that a node that was away does not bring back
+ * what was removed. Written under the monitor of {@link RetainedStore}; read by any thread.
+ */
+public final class RetainedVersions {
+    /** Topics without message that are remembered at most. */
+    static final int REMEMBERED = 100_000;
+
+    /** How long they are, in milliseconds. */
+    static final long REMEMBERED_FOR = 24 * 3_600_000L;
+
+    private final String self;
+    private final Clock clock;
+    private final NavigableMap<String, Stamp> stamps = new ConcurrentSkipListMap<>();
+    private final NavigableSet<Stamp> vacant =
+            new TreeSet<>(Comparator.comparingLong(Stamp::since).thenComparing(Stamp::topic));
+
+    /** The greatest time of a version that was made or seen. */
+    private final AtomicLong latest = new AtomicLong();
+
+    public RetainedVersions(String self, Clock clock) {
+        this.self = self;
+        this.clock = clock;
+    }
+
+    /** What there is of a topic. */
+    enum State {
+        HELD,
+        /** The message was removed, or has expired. */
+        REMOVED,
+        /** There is one, for which there was no room here. */
+        MISSING
+    }
+
+    /**
+     * @param since when it lost its message, milliseconds of the wall clock; 0 if it has one
+     */
+    record Stamp(String topic, Version version, State state, long since) {}
+
+    Clock clock() {
+        return clock;
+    }
+
+    /** For a change that is made here: newer than all that was seen. */
+    Version next() {
+        long wall = clock.wallMillis();
+        return new Version(latest.updateAndGet(last -> Math.max(last + 1, wall)), self);
+    }
+
+    /** Of a message that was stored while the node had no others. */
+    Version ofOld(long arrived) {
+        return new Version(Math.max(0, arrived), self);
+    }
+
+    @Nullable Stamp get(String topic) {
+        return stamps.get(topic);
+    }
+
+    /**
+     * Whether a change is newer than what is known.
+     *
+     * @param fills whether it would bring a message that is missing
+     */
+    boolean isNewer(String topic, Version version, boolean fills) {
+        Stamp known = stamps.get(topic);
+        if (known == null) {
+            return true;
+        }
+        int order = version.compareTo(known.version());
+        return order > 0 || (order == 0 && fills && known.state() == State.MISSING);
+    }
+
+    /** Says that a topic has or has no message from now on. */
+    Stamp stamp(String topic, Version version, State state) {
+        return new Stamp(topic, version, state, state == State.HELD ? 0 : clock.wallMillis());
+    }
+
+    /** What is known of a topic; null forgets it. */
+    void set(String topic, @Nullable Stamp stamp) {
+        if (stamp != null) {
+            latest.accumulateAndGet(stamp.version().time(), Math::max);
+        }
+        Stamp before = stamp == null ? stamps.remove(topic) : stamps.put(topic, stamp);
+        if (before != null) {
+            vacant.remove(before);
+        }
+        if (stamp != null && stamp.state() != State.HELD) {
+            vacant.add(stamp);
+        }
+    }
+
+    /** Topics to forget: those that lost their message long ago, and the oldest of too many. */
+    List<Stamp> evictable(int remembered) {
+        List<Stamp> evictable = new ArrayList<>();
+        for (Stamp oldest : vacant) {
+            if (vacant.size() - evictable.size() <= remembered && isEarly(oldest)) {
+                break;
+            }
+            evictable.add(oldest);
+        }
+        return evictable;
+    }
+
+    /** Whether it was forgotten before its time. */
+    boolean isEarly(Stamp forgotten) {
+        return forgotten.since() >= clock.wallMillis() - REMEMBERED_FOR;
+    }
+
+    /** Topics without message that are remembered. */
+    int vacant() {
+        return vacant.size();
+    }
+
+    List<Known> known(String after, int bytes) {
+        List<Known> known = new ArrayList<>();
+        int size = 0;
+        for (Stamp stamp : stamps.tailMap(after, false).values()) {
+            if (stamp.state() != State.MISSING) {
+                known.add(new Known(stamp.topic(), stamp.version()));
+                size += 32 + stamp.topic().length();
+                if (size >= bytes) {
+                    break;
+                }
+            }
+        }
+        return known;
+    }
+}
