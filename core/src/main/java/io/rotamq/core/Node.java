@@ -16,6 +16,7 @@ import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.port.Store;
@@ -30,6 +31,7 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -296,6 +298,16 @@ public final class Node {
     /** Messages discarded for a reason, over all shards. */
     public long dropped(DropReason reason) {
         return sum(meter -> meter.dropped(reason));
+    }
+
+    /** Refusals of an operation with a reason code, over all shards. */
+    public long refused(Operation operation, ReasonCode code) {
+        return sum(meter -> meter.refused(operation, code));
+    }
+
+    /** Why message memory degrades health; empty if it does not. */
+    public String memoryProblem() {
+        return memory.problem();
     }
 
     public int sessions() {

@@ -58,7 +58,7 @@ public final class Shard {
     private final Node node;
     private final int index;
     private final Clock clock;
-    private final Meter meter = new Meter();
+    private final Meter meter;
     private final Timers timers = new Timers();
     private final ThrottledPublishers throttled = new ThrottledPublishers();
     private final EventLoop loop = new Loop();
@@ -85,6 +85,7 @@ public final class Shard {
         this.node = node;
         this.index = index;
         this.clock = ports.clock();
+        this.meter = new Meter(ports.events());
         this.mailbox = new Mailbox(ports.waker(), index);
         this.port = new ShardPort(this, node);
         this.storage = new ShardStorage(openArchive(ports.store()));
@@ -204,6 +205,7 @@ public final class Shard {
 
     /** Shutdown, step 2. */
     public void disconnectAll() {
+        node.routes().failures().stop();
         connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
     }
 

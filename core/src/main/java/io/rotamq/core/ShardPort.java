@@ -5,6 +5,7 @@ import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
@@ -25,6 +26,7 @@ import io.rotamq.core.share.Offer;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -366,6 +368,16 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     public void committed(Stored stored) {
         for (long rest = stored.confirm(); rest != 0; rest &= rest - 1) {
             shard.send(Long.numberOfTrailingZeros(rest), new Task.Confirmed(stored));
+        }
+    }
+
+    @Override
+    public void disconnect(Session session, ReasonCode code, String reason) {
+        SessionEntry entry = shard.lifecycle().find(session.clientId());
+        AttachedClient client =
+                entry != null && entry.session().equals(session) ? entry.client() : null;
+        if (client != null) {
+            client.disconnect(code, reason);
         }
     }
 }

@@ -4,7 +4,10 @@ import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.admin.HealthCheck;
 import io.rotamq.server.admin.MetricsSink;
 import io.rotamq.server.admin.MetricsSource;
 import java.util.EnumMap;
@@ -12,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The core's counters and sizes for {@code /metrics}. */
-final class NodeMetrics implements MetricsSource {
+final class NodeMetrics implements MetricsSource, HealthCheck {
     private static final String PREFIX = "rotamq_";
 
     private final Node node;
@@ -45,6 +48,7 @@ final class NodeMetrics implements MetricsSource {
                     "reason",
                     reason.label());
         }
+        refusals(sink);
         long connections =
                 node.total(Counter.CONNECTIONS_OPENED) - node.total(Counter.CONNECTIONS_CLOSED);
         sink.gauge(PREFIX + "connections", "Open network connections", (double) connections);
@@ -64,6 +68,30 @@ final class NodeMetrics implements MetricsSource {
                 PREFIX + "session_bytes",
                 "Bytes of all sessions, their messages aside",
                 (double) node.sessionMemoryUsed());
+    }
+
+    @Override
+    public String problem() {
+        return node.memoryProblem();
+    }
+
+    /** Most pairs never occur, so only the one that alerts need is reported at zero. */
+    private void refusals(MetricsSink sink) {
+        for (Operation operation : Operation.values()) {
+            for (ReasonCode code : ReasonCode.values()) {
+                long count = node.refused(operation, code);
+                if (count > 0 || code == ReasonCode.NOT_AUTHORIZED) {
+                    sink.counter(
+                            PREFIX + "refusals_total",
+                            "Operations refused, by reason code",
+                            (double) count,
+                            "operation",
+                            operation.label(),
+                            "reason",
+                            code.name().toLowerCase(Locale.ROOT));
+                }
+            }
+        }
     }
 
     /** What groups of the same strategy have together: there may be very many groups. */

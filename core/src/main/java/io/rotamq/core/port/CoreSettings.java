@@ -5,7 +5,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Everything an operator can choose about the core. */
 public record CoreSettings(
-        int shards, Protocol protocol, Limits limits, Sessions sessions, SharingSettings sharing) {
+        int shards,
+        Protocol protocol,
+        Limits limits,
+        Sessions sessions,
+        SharingSettings sharing,
+        Tolerance tolerance) {
+    public CoreSettings(
+            int shards,
+            Protocol protocol,
+            Limits limits,
+            Sessions sessions,
+            SharingSettings sharing) {
+        this(shards, protocol, limits, sessions, sharing, Tolerance.DEFAULTS);
+    }
 
     /** Modest limits and the documented defaults, on so many shards. */
     public static CoreSettings defaults(int shards) {
@@ -86,5 +99,15 @@ public record CoreSettings(
             long memory) {
         public static final Sessions DEFAULTS =
                 new Sessions(0xFFFF_FFFFL, 100, 1_000, 64L << 20, 0, true, 256L << 20);
+    }
+
+    /**
+     * How the broker treats clients that stretch the standard.
+     *
+     * @param slowOnOverrun throttle, not disconnect, a client that exceeds the Receive Maximum
+     * @param refuseControlCharacters in topics and names
+     */
+    public record Tolerance(boolean slowOnOverrun, boolean refuseControlCharacters) {
+        public static final Tolerance DEFAULTS = new Tolerance(false, false);
     }
 }

@@ -59,7 +59,12 @@ public enum Counter {
     CLUSTER_ACKS_LATE(
             "cluster_acks_late", "Acknowledgements that left before other nodes had answered"),
     CLUSTER_SUBACKS_LATE(
-            "cluster_subacks_late", "SUBACKs that left before other nodes could know of them");
+            "cluster_subacks_late", "SUBACKs that left before other nodes could know of them"),
+    SHARED_RETRIES_DELAYED(
+            "shared_retries_delayed", "Redeliveries delayed because the message keeps failing"),
+    DEAD_LETTERS("dead_letters", "Messages published to a dead-letter topic"),
+    ACK_TIMEOUTS(
+            "ack_timeouts", "Connections closed because a delivery was not acknowledged in time");
 
     private final String metric;
     private final String help;

@@ -34,7 +34,7 @@ public enum DropReason {
     QOS2_SESSION_ENDED,
     /** Queued or in flight for a plain subscription when the session ended. */
     SESSION_ENDED,
-    /** The publisher may not publish to the topic. */
+    /** The publisher may not publish to the topic, or the subscriber may no longer receive it. */
     NOT_AUTHORIZED,
     /** The broker's memory bound is reached. */
     MEMORY,
@@ -45,7 +45,11 @@ public enum DropReason {
     /** Another node may have had it when it was lost, and it must not come twice. */
     UNCERTAIN,
     /** For plain subscribers of another node that was lost, or could not be reached for long. */
-    PEER_LOST;
+    PEER_LOST,
+    /** Its delivery attempts are used up, and no dead-letter subscription took it. */
+    MAX_ATTEMPTS,
+    /** A stream's retention removed it before a durable subscription acknowledged it. */
+    RETENTION;
 
     /** Label value of the metric, in snake case. */
     public String label() {

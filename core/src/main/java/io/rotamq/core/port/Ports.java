@@ -12,7 +12,18 @@ public record Ports(
         Waker waker,
         Authenticator authenticator,
         Authorizer authorizer,
-        @Nullable Store store) {
+        @Nullable Store store,
+        EventLog events) {
+    /** Without an event log. */
+    public Ports(
+            Clock clock,
+            Waker waker,
+            Authenticator authenticator,
+            Authorizer authorizer,
+            @Nullable Store store) {
+        this(clock, waker, authenticator, authorizer, store, EventLog.NONE);
+    }
+
     /** Of a node that stores nothing. */
     public Ports(Clock clock, Waker waker, Authenticator authenticator, Authorizer authorizer) {
         this(clock, waker, authenticator, authorizer, null);
