@@ -111,7 +111,7 @@ public final class ClusterClient implements Connection {
         publish(topic, qos, payload, true, -1);
     }
 
-    /** Disconnects with a new session expiry in seconds; -1 for none. */
+    /** Publishes with a message expiry in seconds; -1 for none. */
     public void publish(String topic, int qos, String payload, boolean retain, long expiry) {
         nextId = nextId % 65_535 + 1;
         client.receive(

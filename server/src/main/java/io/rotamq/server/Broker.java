@@ -18,10 +18,12 @@ import io.rotamq.server.admin.Phase;
 import io.rotamq.server.admin.Publications;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.Preparation;
+import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
@@ -55,6 +57,9 @@ public final class Broker implements RunningBroker {
     private final EventLoops loops;
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
+    private final RateLimitedEventLog events;
+    private @Nullable ReloadableSecurity access;
+    private @Nullable LiveSharing sharing;
     private volatile Phase phase = Phase.STARTING;
     private @Nullable Endpoints endpoints;
     private @Nullable AdminServer admin;
@@ -64,7 +69,9 @@ public final class Broker implements RunningBroker {
             Node node,
             EventLoops loops,
             @Nullable DataStore data,
-            @Nullable ClusterMembership membership) {
+            @Nullable ClusterMembership membership,
+            RateLimitedEventLog events) {
+        this.events = events;
         this.membership = membership;
         this.node = node;
         this.loops = loops;
@@ -80,7 +87,10 @@ public final class Broker implements RunningBroker {
     public static Broker start(Configuration configuration, StoreOpener opener)
             throws StartException {
         try {
-            return start(configuration, Security.of(configuration.security()), opener);
+            ReloadableSecurity access = ReloadableSecurity.open(configuration.security());
+            Broker broker = start(configuration, access.security(), opener);
+            broker.access = access;
+            return broker;
         } catch (IOException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
@@ -100,13 +110,15 @@ public final class Broker implements RunningBroker {
         DataStore data = DataStore.open(configuration, opener);
         ClusterMembership membership = membership(configuration, data);
         EventLoops loops = EventLoops.create(shards);
+        RateLimitedEventLog events = RateLimitedEventLog.start();
         Ports ports =
                 new Ports(
                         systemClock(),
                         loops,
                         security.authenticator(),
                         security.authorizer(),
-                        data == null ? null : data.store());
+                        data == null ? null : data.store(),
+                        events);
         long seed = new SecureRandom().nextLong();
         Node node =
                 new Node(
@@ -114,10 +126,11 @@ public final class Broker implements RunningBroker {
                         ports,
                         seed,
                         membership == null ? null : membership.ports());
-        Broker broker = new Broker(node, loops, data, membership);
+        Broker broker = new Broker(node, loops, data, membership, events);
         try {
             // First the rules: by them what is recovered holds keys and keeps turns.
             LiveSharing sharing = broker.sharing(configuration);
+            broker.sharing = sharing;
             broker.recover();
             loops.start(node, security.preparation());
             broker.settle();
@@ -155,6 +168,23 @@ public final class Broker implements RunningBroker {
         return listening;
     }
 
+    /** Everything is validated before anything is applied. */
+    @Override
+    public void reload(Configuration next) throws IOException {
+        List<Runnable> changes = new ArrayList<>();
+        if (access != null) {
+            changes.add(access.prepareReload(next.security()));
+        }
+        if (endpoints != null) {
+            changes.add(endpoints.prepareReload());
+        }
+        if (membership != null) {
+            changes.add(membership.prepareReload());
+        }
+        changes.forEach(Runnable::run);
+        Objects.requireNonNull(sharing).reconfigure(next.sharing().rules());
+    }
+
     /** The core, for those in the same process. */
     public Node node() {
         return node;
@@ -169,6 +199,9 @@ public final class Broker implements RunningBroker {
     @Override
     public void stop() {
         phase = Phase.STOPPING;
+        if (access != null) {
+            access.close();
+        }
         Endpoints open = endpoints;
         if (open != null) {
             open.stopAccepting();
@@ -198,6 +231,7 @@ public final class Broker implements RunningBroker {
         if (data != null) {
             data.close();
         }
+        events.close();
     }
 
     /** Sessions and backlogs go to the other nodes of the cluster, for as long as that gets on. */
