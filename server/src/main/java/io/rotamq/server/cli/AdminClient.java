@@ -69,11 +69,11 @@ final class AdminClient implements AutoCloseable {
         return ask("GET", path + query(parameters), BodyPublishers.noBody());
     }
 
-    JsonNode patch(String path, Map<String, String> object) throws Failed {
+    JsonNode patch(String path, Map<String, ?> object) throws Failed {
         return ask("PATCH", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
     }
 
-    JsonNode post(String path, Map<String, String> object) throws Failed {
+    JsonNode post(String path, Map<String, ?> object) throws Failed {
         return ask("POST", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
     }
 

@@ -1,6 +1,7 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.server.Broker;
+import io.rotamq.tools.qualify.QualifyCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -85,6 +86,7 @@ public final class Main implements Callable<Integer> {
         commandLine.addSubcommand(new BackupCommand(surroundings));
         commandLine.addSubcommand(new RestoreCommand(surroundings));
         commandLine.addSubcommand(StoreCommand.commandLine(surroundings));
+        commandLine.addSubcommand(new QualifyCommand());
         commandLine.addSubcommand(new ShowVersion());
         commandLine.addSubcommand(new Help());
         commandLine.getCommandSpec().version(Version.line());

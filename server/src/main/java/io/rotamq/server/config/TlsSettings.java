@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate the PEM file with the certificate and its chain; null while no listener needs
  *     it
- * @param privateKey the PEM file with its PKCS#8 key; null while no listener needs it
+ * @param privateKey the PEM file with its key; null while no listener needs it
  * @param privateKeyPassword null: the key is not encrypted
  * @param clientCa the PEM file with the authorities that sign clients; null without client
  *     certificates
@@ -64,7 +64,7 @@ public record TlsSettings(
                     "tls.private-key",
                     Kinds.file(),
                     "",
-                    "The PEM file with its private key (PKCS#8).");
+                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<String> PRIVATE_KEY_PASSWORD =
             Setting.of(
                     "tls.private-key-password",

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** Normalises keywords and other short values, so that their usual spellings compare equal. */
 public final class Tokens {
     private static final String QUOTES = "\"'‘’“”„";
-    private static final int MAX_SHOWN = 200;
+    private static final int MAX_SHOWN = 100;
 
     private Tokens() {}
 
