@@ -1,7 +1,5 @@
 package io.rotamq.storage;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
@@ -40,10 +38,6 @@ final class LogChunk {
         }
     }
 
-    static String logName(byte[] key) {
-        return new String(key, Short.BYTES, nameEnd(key) - Short.BYTES, UTF_8);
-    }
-
     static long lastOffset(byte[] key) {
         return ByteBuffer.wrap(key).getLong(nameEnd(key));
     }
@@ -70,7 +64,7 @@ final class LogChunk {
         return true;
     }
 
-    static int nameEnd(byte[] key) {
+    private static int nameEnd(byte[] key) {
         return Short.BYTES + ByteBuffer.wrap(key).getChar(0);
     }
 }

@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
  * epoch and first offset, or {@code c} and the name of a cursor (kind CURSOR).
  */
 public final class RocksDbLog implements Log {
-    static final int META = 'm';
+    private static final int META = 'm';
     private static final int CURSOR = 'c';
 
     /** Set in a stored position that is followed by the cursor's state, behind its length. */
@@ -71,7 +71,7 @@ public final class RocksDbLog implements Log {
     }
 
     private void recover() throws RocksDBException {
-        byte[] meta = reads.get(Kind.CURSOR, key(META, new byte[0]));
+        byte[] meta = reads.get(Kind.CURSOR, metaKey(name));
         if (meta != null) {
             ByteBuffer fields = ByteBuffer.wrap(meta);
             owner = fields.getLong();
@@ -277,11 +277,19 @@ public final class RocksDbLog implements Log {
     }
 
     private long putMeta(Batch batch) {
-        batch.put(Kind.CURSOR).bytes(key(META, new byte[0])).value().u64(owner).u64(first).end();
+        batch.put(Kind.CURSOR).bytes(metaKey(name)).value().u64(owner).u64(first).end();
         return next;
     }
 
     private byte[] record(long offset) {
+        return recordKey(name, offset);
+    }
+
+    static byte[] metaKey(byte[] name) {
+        return key(name, META, new byte[0]);
+    }
+
+    static byte[] recordKey(byte[] name, long offset) {
         return ByteBuffer.allocate(Short.BYTES + name.length + Long.BYTES)
                 .putShort((short) name.length)
                 .put(name)
@@ -290,6 +298,10 @@ public final class RocksDbLog implements Log {
     }
 
     private byte[] key(int sort, byte[] rest) {
+        return key(name, sort, rest);
+    }
+
+    private static byte[] key(byte[] name, int sort, byte[] rest) {
         return ByteBuffer.allocate(Short.BYTES + name.length + 1 + rest.length)
                 .putShort((short) name.length)
                 .put(name)

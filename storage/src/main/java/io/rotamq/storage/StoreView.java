@@ -4,9 +4,11 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Visitor;
 import io.rotamq.core.port.StoreException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +149,25 @@ public final class StoreView implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StoreException(
                     "cannot read %s entries: %s".formatted(kind.label(), e.getMessage()), e);
+        }
+    }
+
+    /** How many records of a log this store holds; the time does not depend on that. */
+    public long records(String log) {
+        byte[] name = log.getBytes(StandardCharsets.UTF_8);
+        try (RocksIterator chunks = rocks.newIterator(columns.get(Kind.LOG))) {
+            byte[] meta = rocks.get(columns.get(Kind.CURSOR), RocksDbLog.metaKey(name));
+            long first = meta == null ? 0 : ByteBuffer.wrap(meta).getLong(Long.BYTES);
+            chunks.seekForPrev(RocksDbLog.recordKey(name, Long.MAX_VALUE));
+            chunks.status();
+            boolean found =
+                    chunks.isValid()
+                            && Arrays.compareUnsigned(
+                                            chunks.key(), RocksDbLog.recordKey(name, first))
+                                    >= 0;
+            return found ? LogChunk.lastOffset(chunks.key()) + 1 - first : 0;
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot read log %s: %s".formatted(log, e.getMessage()), e);
         }
     }
 

@@ -9,6 +9,7 @@ import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
 import io.rotamq.server.config.Listener;
+import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server for operators. It answers on virtual threads; nothing of it is on the path of a
@@ -36,6 +38,14 @@ public final class AdminServer {
 
     private final WebServer server;
     private final int port;
+
+    /** The parts of the broker that the routes show and change. */
+    public record Services(
+            Sharing sharing,
+            Durability durability,
+            Membership membership,
+            Publications publications,
+            @Nullable StreamService streams) {}
 
     private AdminServer(WebServer server) {
         this.server = server;
@@ -63,6 +73,31 @@ public final class AdminServer {
             Membership membership,
             Publications publications)
             throws IOException {
+        return start(
+                listener,
+                phase,
+                sources,
+                new Services(sharing, durability, membership, publications, null));
+    }
+
+    /** The same, with the API of streams if the services include them. */
+    public static AdminServer start(
+            Listener listener,
+            Supplier<Phase> phase,
+            List<MetricsSource> sources,
+            Services services)
+            throws IOException {
+        return listen(listener, routing(listener, phase, sources, services));
+    }
+
+    private static HttpRouting.Builder routing(
+            Listener listener,
+            Supplier<Phase> phase,
+            List<MetricsSource> sources,
+            Services services) {
+        Sharing sharing = services.sharing();
+        Durability durability = services.durability();
+        Membership membership = services.membership();
         HttpRouting.Builder routing = HttpRouting.builder();
         serve(routing, "/health/live", (request, response) -> response.send("live\n"));
         serve(
@@ -82,8 +117,18 @@ public final class AdminServer {
         routing.post(BACKUP, new SameSite(listener.host(), new BackupHandler(durability)));
         refuseOthers(routing, BACKUP, "POST");
         routing.post(
-                PUBLISH, new SameSite(listener.host(), new PublishHandler(publications, phase)));
+                PUBLISH,
+                new SameSite(listener.host(), new PublishHandler(services.publications(), phase)));
         refuseOthers(routing, PUBLISH, "POST");
+        StreamService streams = services.streams();
+        if (streams != null) {
+            new StreamRoutes(streams, listener.host()).addTo(routing);
+        }
+        return routing;
+    }
+
+    private static AdminServer listen(Listener listener, HttpRouting.Builder routing)
+            throws IOException {
         probe(listener);
         WebServer server =
                 WebServer.builder()

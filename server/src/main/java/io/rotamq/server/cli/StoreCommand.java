@@ -5,12 +5,18 @@ import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.CatalogRecord;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.storage.StoreView;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -90,8 +96,42 @@ final class StoreCommand implements Callable<Integer> {
                 table.print(surroundings.out());
                 Oldest oldest = new Oldest();
                 store.forEach(Kind.MESSAGE, oldest);
-                surroundings.out().println(oldest.text(Clock.systemUTC().millis()));
+                List<StreamDefinition> streams = streams(store);
+                if (oldest.found != null || streams.isEmpty()) {
+                    surroundings.out().println(oldest.text(Clock.systemUTC().millis()));
+                }
+                if (!streams.isEmpty()) {
+                    surroundings.out().println();
+                    table(streams, store).print(surroundings.out());
+                }
             }
+        }
+
+        private static List<StreamDefinition> streams(StoreView store) {
+            List<CatalogRecord> records = new ArrayList<>();
+            store.forEach(
+                    Kind.META,
+                    (key, value) -> CatalogRecord.read(key, value).ifPresent(records::add));
+            return records.stream()
+                    .filter(each -> !each.deleted())
+                    .map(CatalogRecord::stream)
+                    .toList();
+        }
+
+        private static Table table(List<StreamDefinition> streams, StoreView store) {
+            Table table = new Table("STREAM", "PARTITIONS", "LOCAL MESSAGES", "SUBSCRIPTIONS");
+            for (StreamDefinition stream : streams) {
+                table.add(
+                        stream.name(),
+                        stream.partitions(),
+                        IntStream.range(0, stream.partitions())
+                                .mapToLong(each -> store.records(stream.logName(each)))
+                                .sum(),
+                        stream.subscriptions().stream()
+                                .map(each -> each.group().toString())
+                                .collect(Collectors.joining(" ")));
+            }
+            return table;
         }
     }
 

@@ -1,0 +1,174 @@
+package io.rotamq.core.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream's definition as an entry of the store.
+ *
+ * @param deleted the stream is gone, but its logs may not be yet
+ */
+public record CatalogRecord(StreamDefinition stream, boolean deleted) {
+    private static final String PREFIX = "streams/";
+    private static final int VERSION = 1;
+
+    void put(Batch out) {
+        out.put(Store.Kind.META)
+                .utf8(PREFIX + stream.id())
+                .value()
+                .u8(VERSION)
+                .u8(deleted ? 1 : 0)
+                .u64(stream.id());
+        text(out, stream.name()).u32(stream.topics().size());
+        stream.topics().forEach(filter -> text(out, filter.toString()));
+        out.u32(stream.partitions());
+        switch (stream.key()) {
+            case RoutingKey.ClientId() -> out.u8('c');
+            case RoutingKey.Topic() -> out.u8('t');
+            case RoutingKey.TopicLevel(int level) -> out.u8('l').u32(level);
+            case RoutingKey.UserProperty(String name) -> text(out.u8('p'), name);
+        }
+        Retention retention = stream.retention();
+        out.u64(retention.maxAge()).u64(retention.maxBytes()).u64(retention.maxMessages());
+        out.u8(retention.untilAcknowledged() ? 1 : 0)
+                .u8(stream.clientSubscriptions() ? 1 : 0)
+                .u32(stream.subscriptions().size());
+        stream.subscriptions().forEach(each -> put(out, each));
+        out.end();
+    }
+
+    private static void put(Batch out, SubscriptionDefinition subscription) {
+        DeliveryPolicy policy = subscription.policy();
+        RetryPolicy retry = policy.retry();
+        text(out.u64(subscription.id()), subscription.share());
+        text(out, subscription.filter().toString());
+        text(out, subscription.type().name());
+        text(out, subscription.start().toString());
+        out.u64(retry.ackTimeout()).u32(retry.maximumAttempts()).u64(retry.maximumDelay());
+        text(out, Objects.toString(retry.deadLetterTopic(), "")).u64(policy.retryDelay());
+        text(out, policy.onReject().name());
+        text(out, policy.unmatchedKeys().name()).u8(subscription.paused() ? 1 : 0);
+    }
+
+    static Batch erase(StreamDefinition stream) {
+        return new Batch().delete(Store.Kind.META).utf8(PREFIX + stream.id()).end();
+    }
+
+    /**
+     * Reads an entry of the kind META; empty if it is not a stream.
+     *
+     * @throws StoreException if it is damaged or of a newer format
+     */
+    public static Optional<CatalogRecord> read(byte[] key, byte[] value) {
+        String name = new String(key, UTF_8);
+        if (!name.startsWith(PREFIX)) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(value);
+        try {
+            if (in.get() != VERSION) {
+                throw new StoreException(
+                        "the entry "
+                                + name
+                                + " has a newer format: start the version that wrote it");
+            }
+            boolean deleted = flag(in);
+            return Optional.of(
+                    new CatalogRecord(
+                            new StreamDefinition(
+                                    in.getLong(),
+                                    text(in),
+                                    list(in, CatalogRecord::filter),
+                                    in.getInt(),
+                                    key(in),
+                                    new Retention(
+                                            in.getLong(), in.getLong(), in.getLong(), flag(in)),
+                                    flag(in),
+                                    list(in, CatalogRecord::subscription)),
+                            deleted));
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException e) {
+            throw new StoreException("the entry " + name + " is damaged", e);
+        }
+    }
+
+    private static SubscriptionDefinition subscription(ByteBuffer in) {
+        return new SubscriptionDefinition(
+                in.getLong(),
+                text(in),
+                filter(in),
+                SubscriptionType.valueOf(text(in)),
+                Position.parse(text(in)).orElseThrow(IllegalArgumentException::new),
+                new DeliveryPolicy(
+                        new RetryPolicy(in.getLong(), in.getInt(), in.getLong(), topic(text(in))),
+                        in.getLong(),
+                        DeliveryPolicy.OnReject.valueOf(text(in)),
+                        DeliveryPolicy.UnmatchedKeys.valueOf(text(in))),
+                flag(in));
+    }
+
+    private static RoutingKey key(ByteBuffer in) {
+        return switch (in.get()) {
+            case 'c' -> RoutingKey.BY_CLIENT_ID;
+            case 't' -> RoutingKey.BY_TOPIC;
+            case 'l' -> new RoutingKey.TopicLevel(in.getInt());
+            case 'p' -> new RoutingKey.UserProperty(text(in));
+            default -> throw new IllegalArgumentException("unknown key rule");
+        };
+    }
+
+    private static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> item) {
+        List<T> items = new ArrayList<>();
+        for (int n = in.getInt(); n > 0; n--) {
+            items.add(item.apply(in));
+        }
+        return items;
+    }
+
+    private static TopicFilter filter(ByteBuffer in) {
+        return Optional.ofNullable(TopicFilter.parse(text(in)))
+                .orElseThrow(IllegalArgumentException::new);
+    }
+
+    private static @Nullable TopicName topic(String text) {
+        return text.isEmpty() ? null : TopicName.of(text);
+    }
+
+    private static boolean flag(ByteBuffer in) {
+        return in.get() != 0;
+    }
+
+    private static Batch text(Batch out, String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return out.u32(bytes.length).bytes(bytes);
+    }
+
+    private static String text(ByteBuffer in) {
+        int length = in.getInt();
+        String text = new String(in.array(), in.arrayOffset() + in.position(), length, UTF_8);
+        in.position(in.position() + length);
+        return text;
+    }
+}

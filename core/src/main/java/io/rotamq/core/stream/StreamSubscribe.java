@@ -1,0 +1,182 @@
+package io.rotamq.core.stream;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperty;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits consumers, and
+ * declares subscriptions from the user properties {@code subscription-type} and {@code start}. Used
+ * on the client's shard, after authorization.
+ */
+public final class StreamSubscribe {
+    private final Streams streams;
+    private final int shard;
+    private final String clientId;
+    private final List<UserProperty> properties;
+    private int uncommitted;
+    private boolean failed;
+    private @Nullable Consumer<Boolean> waiting;
+
+    /** The decision about one shared subscription. */
+    public sealed interface Admission {
+        /** No stream is involved. */
+        record Ordinary() implements Admission {}
+
+        /** The client may consume, at QoS 1 at most. */
+        record Durable() implements Admission {}
+
+        record Refused(ReasonCode code, String reason) implements Admission {}
+    }
+
+    public StreamSubscribe(
+            Streams streams, int shard, String clientId, List<UserProperty> properties) {
+        this.streams = streams;
+        this.shard = shard;
+        this.clientId = clientId;
+        this.properties = properties;
+    }
+
+    public Admission admit(SubscriptionFilter group, int qos) {
+        try {
+            SubscriptionType asked = askedType();
+            Optional<StreamDefinition> stream = streams.catalog().covering(group.filter());
+            SubscriptionDefinition existing =
+                    stream.flatMap(each -> each.subscription(group)).orElse(null);
+            if (existing == null
+                    && asked == null
+                    && (property("start") == null || stream.isEmpty())) {
+                return new Admission.Ordinary();
+            }
+            if (existing == null) {
+                SubscriptionType type = asked == null ? SubscriptionType.SHARED : asked;
+                checkQos(type, qos);
+                declare(group, type);
+                // Again, since another client may have declared it first.
+                return admit(group, qos);
+            }
+            if (asked != null && asked != existing.type()) {
+                throw StreamException.conflict(
+                        "the durable subscription is "
+                                + existing.type().label()
+                                + ", not "
+                                + asked.label());
+            }
+            checkQos(existing.type(), qos);
+            return existing.type() == SubscriptionType.EXCLUSIVE
+                            && streams.host().hasOtherConsumer(group, clientId)
+                    ? new Admission.Refused(
+                            ReasonCode.QUOTA_EXCEEDED,
+                            "the subscription is exclusive and has its consumer")
+                    : new Admission.Durable();
+        } catch (StreamException e) {
+            return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
+        }
+    }
+
+    /**
+     * Reports whether all declarations were stored, at once if there are none. SUBACK waits for it.
+     */
+    public void afterCommit(Consumer<Boolean> then) {
+        if (uncommitted == 0) {
+            then.accept(!failed);
+        } else {
+            waiting = then;
+        }
+    }
+
+    private void declare(SubscriptionFilter group, SubscriptionType type) throws StreamException {
+        String text = property("start");
+        Position start =
+                text == null
+                        ? Position.EARLIEST
+                        : Position.parse(text)
+                                .orElseThrow(
+                                        () ->
+                                                StreamException.invalid(
+                                                        "start must be " + Position.ALLOWED));
+        SubscriptionDefinition declared =
+                new SubscriptionDefinition(
+                        0,
+                        String.valueOf(group.shareName()),
+                        group.filter(),
+                        type,
+                        start,
+                        DeliveryPolicy.DEFAULTS,
+                        false);
+        EventLoop loop = streams.host().loop(shard);
+        streams.change(
+                catalog -> {
+                    StreamDefinition stream =
+                            catalog.covering(group.filter())
+                                    .orElseThrow(
+                                            () ->
+                                                    StreamException.notFound(
+                                                            "no stream captures all topics of this"
+                                                                    + " filter"));
+                    if (!stream.clientSubscriptions()) {
+                        throw StreamException.conflict(
+                                "stream "
+                                        + stream.name()
+                                        + " does not let clients declare subscriptions"
+                                        + " (client-subscriptions)");
+                    }
+                    return stream.subscription(group).isPresent()
+                            ? catalog
+                            : catalog.with(stream.with(declared));
+                },
+                Callback.of(
+                        _ -> loop.execute(() -> committed(true)),
+                        _ -> loop.execute(() -> committed(false))));
+        uncommitted++;
+    }
+
+    private void committed(boolean stored) {
+        failed |= !stored;
+        if (--uncommitted == 0 && waiting != null) {
+            waiting.accept(!failed);
+        }
+    }
+
+    private static void checkQos(SubscriptionType type, int qos) throws StreamException {
+        if (type == SubscriptionType.KEY_SHARED && qos == 0) {
+            throw StreamException.invalid(
+                    "key_shared keeps order by acknowledgements: subscribe with QoS 1");
+        }
+    }
+
+    private @Nullable SubscriptionType askedType() throws StreamException {
+        String text = property("subscription-type");
+        if (text == null) {
+            return null;
+        }
+        for (SubscriptionType type : SubscriptionType.values()) {
+            if (type.label().equalsIgnoreCase(text.strip().replace('-', '_'))) {
+                return type;
+            }
+        }
+        throw StreamException.invalid(
+                "subscription-type must be exclusive, shared, failover or key_shared");
+    }
+
+    private @Nullable String property(String name) {
+        for (UserProperty property : properties) {
+            if (property.name().equals(name)) {
+                return property.value();
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,31 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.strategy.KeyHashing;
+
+/** What a subscription remembers about one consumer. */
+final class ConsumerState {
+    final StreamConsumer consumer;
+    final long hash;
+
+    /** How many deliveries it has answered. */
+    long answers;
+
+    /** A delivery timed out, and it has answered nothing since that was sent. */
+    boolean silent;
+
+    /** Its connection is gone or being closed, and a message has been charged with that. */
+    boolean lost;
+
+    ConsumerState(StreamConsumer consumer) {
+        this.consumer = consumer;
+        this.hash = KeyHashing.hash(consumer.clientId());
+    }
+
+    boolean hasCredit() {
+        return !lost && consumer.hasCredit();
+    }
+
+    boolean claim() {
+        return !lost && consumer.claim();
+    }
+}

@@ -1,0 +1,125 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.strategy.KeyHashing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connected consumers of a subscription, longest connected first, and whose turn or partition
+ * is whose.
+ */
+final class Consumers {
+    private final @Nullable ConsumerState[] active;
+    private List<StreamConsumer> known = List.of();
+    private List<ConsumerState> all = List.of();
+    private int turn;
+
+    Consumers(int partitions) {
+        active = new ConsumerState[partitions];
+    }
+
+    List<ConsumerState> all() {
+        return all;
+    }
+
+    /** True if anything changed. */
+    @SuppressWarnings("ReferenceEquality") // the same list means no change
+    boolean update(List<StreamConsumer> connected) {
+        if (connected == known) {
+            return false;
+        }
+        known = connected;
+        Set<StreamConsumer> joined = new LinkedHashSet<>(connected);
+        List<ConsumerState> next = new ArrayList<>();
+        for (ConsumerState state : all) {
+            if (joined.remove(state.consumer)) {
+                next.add(state);
+            }
+        }
+        joined.forEach(consumer -> next.add(new ConsumerState(consumer)));
+        all = next;
+        assignPartitions();
+        return true;
+    }
+
+    @Nullable ConsumerState first() {
+        return all.isEmpty() ? null : all.getFirst();
+    }
+
+    @Nullable ConsumerState activeOf(int partition) {
+        return active[partition];
+    }
+
+    boolean anyHasCredit() {
+        for (ConsumerState each : all) {
+            if (each.hasCredit()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Claims a credit of the next consumer in turn that has one, except {@code avoided}. */
+    @Nullable ConsumerState claimNext(@Nullable ConsumerState avoided) {
+        for (int i = 0; i < all.size(); i++) {
+            int index = (turn + i) % all.size();
+            ConsumerState next = all.get(index);
+            if (next != avoided && next.claim()) {
+                turn = index + 1;
+                return next;
+            }
+        }
+        return null;
+    }
+
+    /** Index in {@link #all} of the key's owner; -1 if no key filter matches. */
+    int ownerOf(String key) {
+        long hash = KeyHashing.hash(key);
+        int owner = -1;
+        long greatest = Long.MIN_VALUE;
+        for (int i = 0; i < all.size(); i++) {
+            ConsumerState each = all.get(i);
+            long weight = KeyHashing.weight(hash, each.hash);
+            if (weight >= greatest && each.consumer.keys().matches(key)) {
+                owner = i;
+                greatest = weight;
+            }
+        }
+        return owner;
+    }
+
+    /** Evens out the partitions while moving as few as possible. */
+    private void assignPartitions() {
+        if (all.isEmpty()) {
+            Arrays.fill(active, null);
+            return;
+        }
+        Map<ConsumerState, Deque<Integer>> owned = new LinkedHashMap<>();
+        all.stream().limit(active.length).forEach(each -> owned.put(each, new ArrayDeque<>()));
+        Deque<Integer> unassigned = new ArrayDeque<>();
+        for (int partition = 0; partition < active.length; partition++) {
+            owned.getOrDefault(active[partition], unassigned).add(partition);
+        }
+        Comparator<Deque<Integer>> bySize = Comparator.comparingInt(Deque::size);
+        while (true) {
+            Deque<Integer> fewest = Collections.min(owned.values(), bySize);
+            Deque<Integer> most = Collections.max(owned.values(), bySize);
+            if (unassigned.isEmpty() && most.size() - fewest.size() <= 1) {
+                break;
+            }
+            fewest.add(unassigned.isEmpty() ? most.removeLast() : unassigned.remove());
+        }
+        owned.forEach(
+                (consumer, partitions) -> partitions.forEach(each -> active[each] = consumer));
+    }
+}

@@ -1,0 +1,148 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.port.Log;
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
+
+/**
+ * The durable progress of a subscription in one partition: how far it has read, which offsets
+ * before that are unacknowledged, and their attempts. After a restart those are read again first.
+ */
+final class Cursor {
+    private static final byte VERSION = 1;
+
+    private final OffsetSet unacknowledged = new OffsetSet();
+    private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
+
+    /** The first offset that was never read. */
+    private long next;
+
+    /** Where the dispatcher reads on; behind {@link #next} after a restart. */
+    private long scan;
+
+    private long revision;
+
+    /**
+     * The ended attempts of one record.
+     *
+     * @param failures those that count towards the limit
+     */
+    record Attempts(int deliveries, int failures) {
+        static final Attempts NONE = new Attempts(0, 0);
+    }
+
+    Cursor(long start) {
+        next = start;
+    }
+
+    /** The next offset for the dispatcher to read. */
+    long peek() {
+        if (scan < next) {
+            scan = unacknowledged.ceiling(scan, next);
+        }
+        return scan;
+    }
+
+    /** Moves past the peeked offset, which stays unacknowledged. */
+    void take() {
+        if (scan++ == next) {
+            unacknowledged.add(next++);
+        }
+    }
+
+    /** Moves past the peeked offset, which needs no delivery. */
+    void skip() {
+        if (scan == next) {
+            next++;
+            revision++;
+        } else {
+            acknowledge(scan);
+        }
+        scan++;
+    }
+
+    /** Lets a new dispatcher read everything unacknowledged again. */
+    void rewind() {
+        scan = 0;
+    }
+
+    void acknowledge(long offset) {
+        unacknowledged.remove(offset);
+        if (!attempts.isEmpty()) {
+            attempts.remove(offset);
+        }
+        revision++;
+    }
+
+    Attempts attempts(long offset) {
+        return attempts.isEmpty() ? Attempts.NONE : attempts.getOrDefault(offset, Attempts.NONE);
+    }
+
+    Attempts endAttempt(long offset, boolean failed) {
+        Attempts before = attempts(offset);
+        Attempts now = new Attempts(before.deliveries() + 1, before.failures() + (failed ? 1 : 0));
+        attempts.put(offset, now);
+        revision++;
+        return now;
+    }
+
+    /** Gives up all offsets before {@code start}; returns how many were unacknowledged. */
+    long advanceTo(long start) {
+        long removed = 0;
+        for (long first = position(); first < Math.min(start, next); first = position()) {
+            acknowledge(first);
+            removed++;
+        }
+        if (next < start) {
+            removed += start - next;
+            next = start;
+            revision++;
+        }
+        return removed;
+    }
+
+    /** The lowest unacknowledged offset. */
+    long position() {
+        return unacknowledged.ceiling(0, next);
+    }
+
+    long lag(long end) {
+        return unacknowledged.size() + end - next;
+    }
+
+    /** Rises with every change that is worth saving. */
+    long revision() {
+        return revision;
+    }
+
+    byte[] encode() {
+        ByteBuffer out =
+                ByteBuffer.allocate(
+                        1
+                                + Long.BYTES
+                                + unacknowledged.encodedSize()
+                                + attempts.size() * 2 * Long.BYTES);
+        unacknowledged.writeTo(out.put(VERSION).putLong(next));
+        attempts.forEach(
+                (offset, each) ->
+                        out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
+        return out.array();
+    }
+
+    /**
+     * Of a state in an unknown format only the position is used, which repeats messages and loses
+     * none.
+     */
+    static Cursor decode(Log.Cursor saved) {
+        ByteBuffer in = ByteBuffer.wrap(saved.state());
+        if (!in.hasRemaining() || in.get() != VERSION) {
+            return new Cursor(saved.position());
+        }
+        Cursor cursor = new Cursor(in.getLong());
+        cursor.unacknowledged.readFrom(in);
+        while (in.hasRemaining()) {
+            cursor.attempts.put(in.getLong(), new Attempts(in.getInt(), in.getInt()));
+        }
+        return cursor;
+    }
+}

@@ -1,0 +1,70 @@
+package io.rotamq.core.stream.dispatch;
+
+import java.util.Arrays;
+import java.util.Comparator;
+
+/** The unacknowledged offsets of one routing key that have been read, in order. Never empty. */
+final class KeyQueue {
+    static final Comparator<KeyQueue> OLDEST_FIRST = (a, b) -> Long.compare(a.head, b.head);
+
+    private static final long[] NONE = {};
+
+    final String key;
+    State state = State.AVAILABLE;
+
+    private long head;
+
+    /** The offsets behind the head, from {@link #from} to before {@link #to}. */
+    private long[] rest = NONE;
+
+    private int from;
+    private int to;
+
+    /** The state of the head. */
+    enum State {
+        AVAILABLE,
+        IN_FLIGHT,
+        SUSPENDED,
+        /** No connected consumer takes the key. */
+        UNOWNED
+    }
+
+    KeyQueue(String key, long head) {
+        this.key = key;
+        this.head = head;
+    }
+
+    long head() {
+        return head;
+    }
+
+    /** How many offsets are behind the head. */
+    int queued() {
+        return to - from;
+    }
+
+    void add(long offset) {
+        if (to == rest.length) {
+            resize();
+        }
+        rest[to++] = offset;
+    }
+
+    /** Drops the head; false if there is no other offset, which ends the queue. */
+    boolean advance() {
+        if (from == to) {
+            return false;
+        }
+        head = rest[from++];
+        if (rest.length > 16 + 4 * queued()) {
+            resize();
+        }
+        return true;
+    }
+
+    private void resize() {
+        rest = Arrays.copyOfRange(rest, from, from + 2 * queued() + 2);
+        to -= from;
+        from = 0;
+    }
+}

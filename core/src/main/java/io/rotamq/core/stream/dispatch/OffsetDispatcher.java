@@ -1,0 +1,141 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches the lowest available offset first: {@code shared}, {@code exclusive} and {@code
+ * failover}.
+ */
+final class OffsetDispatcher extends PartitionDispatcher {
+    private final PriorityQueue<Delivery> retries =
+            new PriorityQueue<>(Comparator.comparingLong(each -> each.offset));
+
+    /** Who has the records in flight, for the types with one active consumer. */
+    private @Nullable ConsumerState holder;
+
+    /** The record that last found no consumer; it is not loaded again until one has credit. */
+    private long waiting = -1;
+
+    OffsetDispatcher(
+            SubscriptionContext context,
+            PartitionReader reader,
+            InFlight deliveries,
+            Runnable fetched) {
+        super(context, reader, deliveries, fetched);
+    }
+
+    @Override
+    boolean dispatch() {
+        long head = retries.isEmpty() ? reader.cursor.peek() : retries.element().offset;
+        if (head == waiting && !context.consumers.anyHasCredit()) {
+            return false;
+        }
+        for (int i = 0; i < QUANTUM; i++) {
+            if (!(retries.isEmpty() ? sendNext() : resend(retries.element()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean sendNext() {
+        StreamRecord record = peek();
+        if (record == null) {
+            return false;
+        }
+        ConsumerState consumer = claim(null);
+        if (consumer == null) {
+            waiting = record.offset();
+            return false;
+        }
+        reader.cursor.take();
+        send(record, consumer, null);
+        return true;
+    }
+
+    private boolean resend(Delivery failed) {
+        StreamRecord record = load(failed.offset);
+        if (record == null) {
+            return false;
+        }
+        if (reader.dropIfExpired(record)) {
+            removeRetry();
+            reader.cursor.acknowledge(failed.offset);
+            return true;
+        }
+        ConsumerState consumer = claim(failed.consumer);
+        if (consumer == null) {
+            waiting = record.offset();
+            return false;
+        }
+        removeRetry();
+        send(record, consumer, null);
+        return true;
+    }
+
+    private void removeRetry() {
+        retries.remove();
+        charge(-ENTRY_WEIGHT);
+    }
+
+    private @Nullable ConsumerState claim(@Nullable ConsumerState previous) {
+        return context.definition().type() == SubscriptionType.SHARED
+                ? claimAny(previous)
+                : claimActive();
+    }
+
+    /**
+     * A retry goes to another consumer if one has credit, and never to a silent one while there are
+     * others.
+     */
+    private @Nullable ConsumerState claimAny(@Nullable ConsumerState previous) {
+        Consumers consumers = context.consumers;
+        ConsumerState other = consumers.claimNext(previous);
+        if (other != null || previous == null || (previous.silent && consumers.all().size() > 1)) {
+            return other;
+        }
+        return consumers.claimNext(null);
+    }
+
+    /**
+     * Nothing overtakes a suspended record, and a successor waits until its predecessor has nothing
+     * in flight.
+     */
+    private @Nullable ConsumerState claimActive() {
+        ConsumerState active = activeConsumer();
+        if (active == null
+                || suspended() > 0
+                || (inFlight() > 0 && active != holder)
+                || !active.claim()) {
+            return null;
+        }
+        holder = active;
+        return active;
+    }
+
+    @Override
+    @Nullable ConsumerState activeConsumer() {
+        return switch (context.definition().type()) {
+            case EXCLUSIVE -> context.consumers.first();
+            case FAILOVER -> context.consumers.activeOf(reader.partition.index());
+            case SHARED, KEY_SHARED -> null;
+        };
+    }
+
+    @Override
+    void rebalance() {
+        while (!retries.isEmpty() && !isRetained(retries.element().offset)) {
+            removeRetry();
+        }
+    }
+
+    @Override
+    void requeue(Delivery delivery) {
+        retries.add(delivery);
+        charge(ENTRY_WEIGHT);
+    }
+}

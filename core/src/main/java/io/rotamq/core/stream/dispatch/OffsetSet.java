@@ -1,0 +1,88 @@
+package io.rotamq.core.stream.dispatch;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A sparse bit set of offsets, whose size does not depend on the distance between them. */
+final class OffsetSet {
+    private final TreeMap<Long, Word> words = new TreeMap<>();
+    private @Nullable Word recent;
+    private long size;
+
+    private static final class Word {
+        final long base;
+        long bits;
+
+        Word(long base) {
+            this.base = base;
+        }
+    }
+
+    long size() {
+        return size;
+    }
+
+    /** The offset must not be in the set. */
+    void add(long offset) {
+        Word word = find(offset);
+        if (word == null) {
+            word = new Word(offset & -Long.SIZE);
+            words.put(word.base, word);
+        }
+        word.bits |= 1L << offset;
+        size++;
+    }
+
+    void remove(long offset) {
+        Word word = find(offset);
+        if (word == null || (word.bits & 1L << offset) == 0) {
+            return;
+        }
+        word.bits &= ~(1L << offset);
+        size--;
+        if (word.bits == 0) {
+            words.remove(word.base);
+            recent = null;
+        }
+    }
+
+    /** The least offset at or after {@code from}, or {@code none}. */
+    long ceiling(long from, long none) {
+        Word word = find(from);
+        if (word != null && word.bits >>> from != 0) {
+            return from + Long.numberOfTrailingZeros(word.bits >>> from);
+        }
+        Map.Entry<Long, Word> next = words.higherEntry(from);
+        return next == null
+                ? none
+                : next.getKey() + Long.numberOfTrailingZeros(next.getValue().bits);
+    }
+
+    int encodedSize() {
+        return Integer.BYTES + 2 * Long.BYTES * words.size();
+    }
+
+    void writeTo(ByteBuffer out) {
+        out.putInt(words.size());
+        words.values().forEach(word -> out.putLong(word.base).putLong(word.bits));
+    }
+
+    void readFrom(ByteBuffer in) {
+        for (int n = in.getInt(); n > 0; n--) {
+            Word word = new Word(in.getLong());
+            word.bits = in.getLong();
+            words.put(word.base, word);
+            size += Long.bitCount(word.bits);
+        }
+    }
+
+    private @Nullable Word find(long offset) {
+        long base = offset & -Long.SIZE;
+        if (recent == null || recent.base != base) {
+            recent = words.get(base);
+        }
+        return recent;
+    }
+}

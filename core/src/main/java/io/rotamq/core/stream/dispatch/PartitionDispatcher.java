@@ -1,0 +1,177 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.Publish;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands the records of one partition to the consumers of one subscription. A record is available,
+ * in flight, suspended (in back-off or on its way to the dead letters) or finished. Subclasses
+ * decide which available record goes to whom.
+ */
+abstract class PartitionDispatcher {
+    /** Steps in one call of {@link #dispatch}, after which other partitions get a turn. */
+    static final int QUANTUM = 32;
+
+    /** What a key or a failed record counts for in the read-ahead, relative to a queued offset. */
+    static final int ENTRY_WEIGHT = 5;
+
+    /**
+     * A partition may use this much read-ahead even if others have exhausted the subscription's.
+     */
+    private static final int MIN_READ_AHEAD = 1_024;
+
+    final SubscriptionContext context;
+    final PartitionReader reader;
+    private final InFlight deliveries;
+    private final DeliveryProperties properties;
+    private final Runnable fetched;
+
+    private int inFlight;
+    private int suspended;
+    private int readAhead;
+    private boolean closed;
+
+    /**
+     * @param fetched dispatches at once, before the cache can lose what was fetched
+     */
+    PartitionDispatcher(
+            SubscriptionContext context,
+            PartitionReader reader,
+            InFlight deliveries,
+            Runnable fetched) {
+        this.context = context;
+        this.reader = reader;
+        this.deliveries = deliveries;
+        this.fetched = fetched;
+        this.properties = new DeliveryProperties(context.stream(), reader.partition.index());
+    }
+
+    /** Does a bounded amount of work; true if there may be more to do now. */
+    abstract boolean dispatch();
+
+    /** The consumers, the policy or the start of the partition have changed. */
+    abstract void rebalance();
+
+    /** The record of an ended attempt is available again. */
+    abstract void requeue(Delivery delivery);
+
+    /** The record of an ended attempt needs no further delivery. */
+    void finished(Delivery delivery) {}
+
+    @Nullable ConsumerState activeConsumer() {
+        return null;
+    }
+
+    SubscriptionStatus.BlockedKeys blockedKeys() {
+        return SubscriptionStatus.BlockedKeys.NONE;
+    }
+
+    /** The next unread record; null if there is none now or the read-ahead is used up. */
+    final @Nullable StreamRecord peek() {
+        boolean full =
+                readAhead >= MIN_READ_AHEAD
+                        && context.readAhead >= SubscriptionContext.MAX_READ_AHEAD;
+        return full ? null : reader.peek(fetched);
+    }
+
+    final @Nullable StreamRecord load(long offset) {
+        return reader.load(offset, fetched);
+    }
+
+    /**
+     * Uses a claimed credit. The attempt may end within this call, so callers update their state
+     * first.
+     */
+    final void send(StreamRecord record, ConsumerState to, @Nullable KeyQueue key) {
+        int attempt = reader.cursor.attempts(record.offset()).deliveries() + 1;
+        context.count(SubscriptionCounter.DELIVERED);
+        if (attempt > 1) {
+            context.count(SubscriptionCounter.REDELIVERED);
+        }
+        Publish publish =
+                new Publish(
+                        record.topic(),
+                        record.payload(),
+                        1,
+                        record.retain(),
+                        false,
+                        0,
+                        record.remainingExpiry(context.wallNow),
+                        properties.of(record, attempt));
+        inFlight++;
+        to.consumer.deliver(publish, deliveries.begin(this, record.offset(), to, key));
+    }
+
+    /** Suspends the record until {@link #finish} or {@link #release}. */
+    void attemptEnded(Delivery delivery) {
+        inFlight--;
+        suspended++;
+        charge(ENTRY_WEIGHT);
+    }
+
+    final void finish(Delivery delivery) {
+        if (resume()) {
+            reader.cursor.acknowledge(delivery.offset);
+            finished(delivery);
+        }
+    }
+
+    final void release(Delivery delivery) {
+        if (!isRetained(delivery.offset)) {
+            finish(delivery);
+        } else if (resume()) {
+            requeue(delivery);
+        }
+    }
+
+    private boolean resume() {
+        suspended--;
+        charge(-ENTRY_WEIGHT);
+        context.wake.run();
+        return !closed;
+    }
+
+    final void charge(int weight) {
+        if (!closed) {
+            readAhead += weight;
+            context.readAhead += weight;
+        }
+    }
+
+    final boolean isRetained(long offset) {
+        return offset >= reader.partition.start();
+    }
+
+    final int inFlight() {
+        return inFlight;
+    }
+
+    final int suspended() {
+        return suspended;
+    }
+
+    /** From now on the outcomes of its deliveries are ignored. */
+    final void close() {
+        charge(-readAhead);
+        closed = true;
+    }
+
+    final boolean isClosed() {
+        return closed;
+    }
+
+    final SubscriptionStatus.Progress progress() {
+        ConsumerState active = activeConsumer();
+        return new SubscriptionStatus.Progress(
+                reader.partition.index(),
+                reader.cursor.position(),
+                reader.cursor.lag(reader.partition.end()),
+                inFlight,
+                reader.oldestAge(),
+                active == null ? null : active.consumer.clientId(),
+                blockedKeys());
+    }
+}

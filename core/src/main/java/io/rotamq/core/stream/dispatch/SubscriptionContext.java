@@ -1,0 +1,109 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * What the partitions of one subscription share: its definition, consumers, counters and memory
+ * bound.
+ */
+@SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
+final class SubscriptionContext implements LogSubject {
+    /** Bound of all read-ahead, in queued offsets: some 12 MB of heap. */
+    static final int MAX_READ_AHEAD = 250_000;
+
+    private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
+
+    final EventLoop loop;
+    final Consumers consumers;
+
+    /** Asks for a round of dispatching. */
+    final Runnable wake;
+
+    /** In queued offsets, over all partitions. */
+    int readAhead;
+
+    /** Both clocks as of this round, to spare a reading per message. */
+    long now;
+
+    long wallNow;
+
+    private final String stream;
+    private final long[] counts = new long[SubscriptionCounter.values().length];
+    private SubscriptionDefinition definition;
+
+    SubscriptionContext(
+            StreamDefinition stream,
+            SubscriptionDefinition definition,
+            EventLoop loop,
+            Runnable wake) {
+        this.stream = stream.name();
+        this.definition = definition;
+        this.loop = loop;
+        this.wake = wake;
+        this.consumers = new Consumers(stream.partitions());
+    }
+
+    String stream() {
+        return stream;
+    }
+
+    SubscriptionDefinition definition() {
+        return definition;
+    }
+
+    void define(SubscriptionDefinition next) {
+        definition = next;
+    }
+
+    DeliveryPolicy policy() {
+        return definition.policy();
+    }
+
+    void readClocks() {
+        now = loop.now();
+        wallNow = loop.clock().wallMillis();
+    }
+
+    void count(SubscriptionCounter counter) {
+        counts[counter.ordinal()]++;
+    }
+
+    /** Counts and logs messages that this subscription will never deliver. */
+    void drop(SubscriptionCounter counter, DropReason reason, long messages) {
+        counts[counter.ordinal()] += messages;
+        loop.meter().drop(reason, messages, this, null);
+    }
+
+    void storageFailed(StreamException problem) {
+        loop.meter().event(STORAGE_FAILED, this, problem.getMessage());
+    }
+
+    void after(long millis, Runnable task) {
+        loop.schedule(loop.now() + millis, task);
+    }
+
+    Map<SubscriptionCounter, Long> counts() {
+        Map<SubscriptionCounter, Long> all = new EnumMap<>(SubscriptionCounter.class);
+        for (SubscriptionCounter counter : SubscriptionCounter.values()) {
+            all.put(counter, counts[counter.ordinal()]);
+        }
+        return all;
+    }
+
+    @Override
+    public void logFields(BiConsumer<String, String> fields) {
+        fields.accept("stream", stream);
+        fields.accept("subscription", definition.group().toString());
+    }
+}

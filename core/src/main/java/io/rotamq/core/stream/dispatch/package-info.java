@@ -1,0 +1,8 @@
+/**
+ * Durable subscriptions: cursors, the four subscription types, redelivery and dead letters. All of
+ * it runs on the stream's shard.
+ */
+@NullMarked
+package io.rotamq.core.stream.dispatch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,137 @@
+package io.rotamq.core.stream.log;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link Log} under the epoch of this owner, with every answer brought back to the owner's shard.
+ */
+public final class OwnedLog {
+    private final Log log;
+    private final EventLoop loop;
+    private long epoch = 1;
+
+    public OwnedLog(Log log, EventLoop loop) {
+        this.log = log;
+        this.loop = loop;
+    }
+
+    /** Fences every earlier owner; the result is the end of the log. */
+    public void takeover(Callback<Long> then) {
+        Log.Answer answer = answer(then);
+        log.takeover(
+                epoch,
+                new Log.Answer() {
+                    @Override
+                    public void done(long end) {
+                        answer.done(end);
+                    }
+
+                    @Override
+                    public void refused(Log.Refusal refusal) {
+                        if (refusal instanceof Log.Refusal.Fenced(long owner)) {
+                            loop.execute(
+                                    () -> {
+                                        epoch = owner + 1;
+                                        takeover(then);
+                                    });
+                        } else {
+                            answer.refused(refusal);
+                        }
+                    }
+                });
+    }
+
+    void append(List<byte[]> records, Callback<Long> then) {
+        log.append(epoch, records, answer(then));
+    }
+
+    void trim(long to, Callback<Long> then) {
+        log.trim(epoch, to, answer(then));
+    }
+
+    public void delete(Callback<Long> then) {
+        log.delete(epoch, answer(then));
+    }
+
+    void read(long from, int max, int maxBytes, Callback<List<Log.Entry>> then) {
+        log.read(
+                from,
+                max,
+                maxBytes,
+                new Log.Reading() {
+                    @Override
+                    public void read(List<Log.Entry> entries, long end) {
+                        if (entries.stream()
+                                .allMatch(entry -> StreamRecord.isReadable(entry.record()))) {
+                            loop.execute(() -> then.done(entries));
+                        } else {
+                            fail(
+                                    then,
+                                    "a record from offset "
+                                            + from
+                                            + " on is damaged or of a newer format");
+                        }
+                    }
+
+                    @Override
+                    public void failed(Store.Failure failure) {
+                        fail(then, failure.message());
+                    }
+                });
+    }
+
+    public void saveCursor(String name, long position, byte[] state, Callback<Long> then) {
+        log.saveCursor(epoch, name, new Log.Cursor(position, new long[0], state), answer(then));
+    }
+
+    public void deleteCursor(String name, Callback<Long> then) {
+        log.deleteCursor(epoch, name, answer(then));
+    }
+
+    public void cursor(String name, Callback<Optional<Log.Cursor>> then) {
+        log.cursor(
+                name,
+                new Log.CursorReading() {
+                    @Override
+                    public void read(Log.@Nullable Cursor cursor) {
+                        loop.execute(() -> then.done(Optional.ofNullable(cursor)));
+                    }
+
+                    @Override
+                    public void failed(Store.Failure failure) {
+                        fail(then, failure.message());
+                    }
+                });
+    }
+
+    private Log.Answer answer(Callback<Long> then) {
+        return new Log.Answer() {
+            @Override
+            public void done(long offset) {
+                loop.execute(() -> then.done(offset));
+            }
+
+            @Override
+            public void refused(Log.Refusal refusal) {
+                fail(
+                        then,
+                        switch (refusal) {
+                            case Log.Refusal.Fenced _ -> "the partition has another owner";
+                            case Log.Refusal.Failed(Store.Failure failure) -> failure.message();
+                        });
+            }
+        };
+    }
+
+    private void fail(Callback<?> then, String reason) {
+        loop.execute(() -> then.failed(StreamException.unavailable("stream storage: " + reason)));
+    }
+}

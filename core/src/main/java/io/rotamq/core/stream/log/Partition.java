@@ -1,0 +1,309 @@
+package io.rotamq.core.stream.log;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One log of a stream. Collects the messages of a loop turn into one append, and shows readers only
+ * what is committed. Owned by the stream's shard, but for {@link #start} and {@link #end}.
+ */
+public final class Partition {
+    private static final int MAX_APPEND_BYTES = 1 << 20;
+    private static final int FETCH_RECORDS = 512;
+    private static final int FETCH_BYTES = 256 << 10;
+
+    private final int index;
+    private final OwnedLog log;
+    private final EventLoop loop;
+    private final RecordCache cache;
+    private final Listener listener;
+
+    private List<byte[]> batch = new ArrayList<>();
+    private List<AppendListener> waiting = new ArrayList<>();
+    private long batchBytes;
+    private State state = State.OPENING;
+
+    private volatile long start;
+    private volatile long end;
+    private long lastTime;
+    private long nextPosition;
+    private long endPosition;
+    private long evictedBefore;
+
+    private enum State {
+        OPENING,
+        OPEN,
+        CLOSED
+    }
+
+    /** The stream that the partition belongs to. */
+    public interface Listener {
+        void committed(int records);
+
+        /** The first offset that some subscription may read soon. */
+        long neededFrom(Partition partition);
+
+        /** An append failed; {@code unawaited} of its records have no listener to report that. */
+        void failed(int unawaited, StreamException problem);
+    }
+
+    public Partition(int index, Log log, EventLoop loop, RecordCache cache, Listener listener) {
+        this.index = index;
+        this.log = new OwnedLog(log, loop);
+        this.loop = loop;
+        this.cache = cache;
+        this.listener = listener;
+    }
+
+    /**
+     * Takes the log over. Reads only its last record, so the time does not depend on its length.
+     */
+    public void open(Callback<Long> then) {
+        Callback<Long> opened =
+                Callback.of(
+                        at -> {
+                            state = State.OPEN;
+                            then.done(at);
+                            flush();
+                        },
+                        problem -> {
+                            close();
+                            then.failed(problem);
+                        });
+        log.takeover(
+                opened.after(
+                        logEnd -> {
+                            end = logEnd;
+                            trim(0, opened.after(_ -> readLast(opened)));
+                        }));
+    }
+
+    private void readLast(Callback<Long> then) {
+        recordAt(
+                Math.max(start, end - 1),
+                then.after(
+                        found -> {
+                            found.ifPresent(
+                                    last -> {
+                                        lastTime = last.time();
+                                        endPosition = last.position() + last.size();
+                                    });
+                            nextPosition = endPosition;
+                            then.done(end);
+                        }));
+    }
+
+    /** Fails every append that is not with the log yet. */
+    public void close() {
+        state = State.CLOSED;
+        flush();
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public OwnedLog log() {
+        return log;
+    }
+
+    /** The first retained offset. */
+    public long start() {
+        return start;
+    }
+
+    /** The offset after the last committed record. */
+    public long end() {
+        return end;
+    }
+
+    /** The {@linkplain StreamRecord#position byte position} at {@link #end}. */
+    long endPosition() {
+        return endPosition;
+    }
+
+    /** Appends an encoded record. The listener is called in a later task. */
+    public void append(byte[] record, @Nullable AppendListener then) {
+        if (batch.isEmpty()) {
+            loop.execute(this::flush);
+        }
+        batch.add(record);
+        batchBytes += record.length;
+        if (then != null) {
+            waiting.add(then);
+        }
+        if (batchBytes >= MAX_APPEND_BYTES && state == State.OPEN) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        if (batch.isEmpty() || state == State.OPENING) {
+            return;
+        }
+        List<byte[]> records = batch;
+        List<AppendListener> listeners = waiting;
+        batch = new ArrayList<>();
+        waiting = new ArrayList<>();
+        batchBytes = 0;
+        Consumer<StreamException> failed =
+                problem -> {
+                    listener.failed(records.size() - listeners.size(), problem);
+                    listeners.forEach(each -> each.appended(false));
+                };
+        if (state == State.CLOSED) {
+            failed.accept(StreamException.unavailable("the stream is closed"));
+            return;
+        }
+        lastTime = Math.max(lastTime, loop.clock().wallMillis());
+        for (byte[] record : records) {
+            StreamRecord.stamp(record, lastTime, nextPosition);
+            nextPosition += record.length;
+        }
+        long position = nextPosition;
+        log.append(
+                records,
+                Callback.of(
+                        first -> {
+                            end = first + records.size();
+                            endPosition = position;
+                            cache(first, records);
+                            listeners.forEach(each -> each.appended(true));
+                            listener.committed(records.size());
+                        },
+                        failed));
+    }
+
+    /** The record if it is in memory; otherwise {@link #fetch} it. */
+    public @Nullable StreamRecord cached(long offset) {
+        byte[] bytes = cache.get(this, offset);
+        return bytes == null ? null : new StreamRecord(offset, bytes);
+    }
+
+    /**
+     * Loads records into the cache, where they stay at least while the callback runs; the result is
+     * their number.
+     */
+    public void fetch(long from, Callback<Integer> then) {
+        log.read(
+                from,
+                FETCH_RECORDS,
+                FETCH_BYTES,
+                then.after(
+                        entries -> {
+                            if (!entries.isEmpty()) {
+                                cache(
+                                        entries.getFirst().offset(),
+                                        entries.stream().map(Log.Entry::record).toList());
+                            }
+                            then.done(entries.size());
+                        }));
+    }
+
+    /** Drops what nobody needs early, so that the garbage collector does not copy a full cache. */
+    private void cache(long first, List<byte[]> records) {
+        long needed = listener.neededFrom(this);
+        cache.evict(this, evictedBefore, needed);
+        evictedBefore = Math.min(needed, first);
+        cache.put(this, first, records);
+    }
+
+    /** Reads up to {@code max} records past the cache; fewer if they are large. */
+    public void read(long from, int max, Callback<List<StreamRecord>> then) {
+        log.read(
+                Math.max(from, start),
+                max,
+                FETCH_BYTES,
+                then.after(
+                        entries ->
+                                then.done(
+                                        entries.stream()
+                                                .map(
+                                                        entry ->
+                                                                new StreamRecord(
+                                                                        entry.offset(),
+                                                                        entry.record()))
+                                                .toList())));
+    }
+
+    /** The first retained record at or after an offset; at once if it is cached. */
+    public void recordAt(long offset, Callback<Optional<StreamRecord>> then) {
+        StreamRecord known = cached(offset);
+        if (known != null || offset >= end) {
+            then.done(Optional.ofNullable(known));
+        } else {
+            read(offset, 1, then.after(records -> then.done(records.stream().findFirst())));
+        }
+    }
+
+    /** Readers see the new start at once, so that none asks for what is being deleted. */
+    void trim(long to, Callback<Long> then) {
+        start = Math.max(start, to);
+        log.trim(
+                to,
+                then.after(
+                        first -> {
+                            start = Math.max(start, first);
+                            then.done(first);
+                        }));
+    }
+
+    /**
+     * Finds the offset of a position; an offset outside the retained range gives the nearer end.
+     */
+    public void resolve(Position position, Callback<Long> then) {
+        switch (position) {
+            case Position.Earliest() -> then.done(start);
+            case Position.Latest() -> then.done(end);
+            case Position.Offset(long offset) -> then.done(Math.clamp(offset, start, end));
+            case Position.Time(long millis) -> search(record -> record.time() >= millis, then);
+        }
+    }
+
+    /** Refuses an offset outside the retained range; any thread. */
+    public void checkRange(Position position) throws StreamException {
+        if (position instanceof Position.Offset(long offset) && (offset < start || offset > end)) {
+            throw StreamException.invalid(
+                    "offset %d is out of range: partition %d allows %d to %d"
+                            .formatted(offset, index, start, end));
+        }
+    }
+
+    /**
+     * Finds the first record that passes a test which all later ones pass too, or the end. Gallops
+     * from the start, since retention looks for something near it.
+     */
+    void search(Predicate<StreamRecord> test, Callback<Long> then) {
+        search(test, start, end, 64, then);
+    }
+
+    private void search(
+            Predicate<StreamRecord> test, long low, long high, long step, Callback<Long> then) {
+        if (low >= high) {
+            then.done(Math.max(low, start));
+            return;
+        }
+        long distance = Math.min(step, (high - low) / 2);
+        long probe = low + distance;
+        recordAt(
+                probe,
+                then.after(
+                        found -> {
+                            if (found.map(test::test).orElse(true)) {
+                                search(test, low, probe, step, then);
+                            } else {
+                                search(test, probe + 1, high, 4 * distance, then);
+                            }
+                        }));
+    }
+}

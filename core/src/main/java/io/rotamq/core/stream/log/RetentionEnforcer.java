@@ -1,0 +1,151 @@
+package io.rotamq.core.stream.log;
+
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * Trims the partitions of one stream. Limits on bytes and messages are met by shortening the
+ * largest partitions, so a skewed stream still uses its whole allowance. Owned by the stream's
+ * shard.
+ */
+public final class RetentionEnforcer {
+    private final List<Head> heads = new ArrayList<>();
+    private final Readers readers;
+
+    /** The subscriptions of the stream. */
+    public interface Readers {
+        /** The offset before which every subscription has durably acknowledged everything. */
+        long acknowledged(Partition partition);
+
+        /** The start of the partition has moved. */
+        void trimmed(Partition partition);
+
+        void failed(StreamException problem);
+    }
+
+    /**
+     * What is known of the first record of a partition, so that a pass with nothing to do reads
+     * nothing.
+     */
+    private static final class Head {
+        final Partition partition;
+        long offset = -1;
+        long time;
+        long position;
+        boolean busy;
+
+        Head(Partition partition) {
+            this.partition = partition;
+        }
+
+        long messages() {
+            return partition.end() - partition.start();
+        }
+
+        boolean isCurrent() {
+            return offset == partition.start();
+        }
+
+        long bytes() {
+            return messages() == 0 || (offset < 0 && partition.start() > 0)
+                    ? 0
+                    : partition.endPosition() - position;
+        }
+    }
+
+    public RetentionEnforcer(List<Partition> partitions, Readers readers) {
+        partitions.forEach(partition -> heads.add(new Head(partition)));
+        this.readers = readers;
+    }
+
+    /** Retained bytes, as of the latest pass. */
+    public long bytes(Partition partition) {
+        return heads.get(partition.index()).bytes();
+    }
+
+    /** Starts a pass over each partition that has finished its previous one. */
+    public void enforce(Retention retention, long wallMillis) {
+        long maxMessages = cap(retention.maxMessages(), Head::messages);
+        // A size that is out of date is too large and would take allowance from the others.
+        long maxBytes = cap(retention.maxBytes(), head -> head.isCurrent() ? head.bytes() : 0);
+        long minTime = retention.maxAge() == 0 ? Long.MIN_VALUE : wallMillis - retention.maxAge();
+        for (Head head : heads) {
+            if (head.busy || head.messages() == 0) {
+                continue;
+            }
+            Partition partition = head.partition;
+            long minOffset =
+                    Math.max(
+                            partition.end() - maxMessages,
+                            retention.untilAcknowledged() ? readers.acknowledged(partition) : 0);
+            long minPosition = partition.endPosition() - maxBytes;
+            head.busy = true;
+            Callback<Long> ended =
+                    Callback.of(
+                            _ -> head.busy = false,
+                            problem -> {
+                                head.busy = false;
+                                readers.failed(problem);
+                            });
+            if (head.isCurrent() && (head.time < minTime || head.position < minPosition)) {
+                partition.search(
+                        record -> record.time() >= minTime && record.position() >= minPosition,
+                        ended.after(offset -> trim(head, Math.max(offset, minOffset), ended)));
+            } else {
+                trim(head, minOffset, ended);
+            }
+        }
+    }
+
+    private void trim(Head head, long to, Callback<Long> then) {
+        if (to > head.partition.start()) {
+            head.partition.trim(to, then.after(_ -> refresh(head, then)));
+            readers.trimmed(head.partition);
+        } else {
+            refresh(head, then);
+        }
+    }
+
+    private static void refresh(Head head, Callback<Long> then) {
+        if (head.isCurrent()) {
+            then.done(head.offset);
+            return;
+        }
+        head.partition.recordAt(
+                head.partition.start(),
+                then.after(
+                        found -> {
+                            head.position =
+                                    found.map(StreamRecord::position)
+                                            .orElse(head.partition.endPosition());
+                            found.ifPresent(
+                                    first -> {
+                                        head.offset = first.offset();
+                                        head.time = first.time();
+                                    });
+                            then.done(head.offset);
+                        }));
+    }
+
+    /** The largest size per partition at which all together stay within the limit. */
+    private long cap(long limit, ToLongFunction<Head> size) {
+        if (limit == 0) {
+            return Long.MAX_VALUE;
+        }
+        long[] sizes = heads.stream().mapToLong(size).sorted().toArray();
+        long left = limit;
+        for (int i = 0; i < sizes.length; i++) {
+            long share = left / (sizes.length - i);
+            if (sizes[i] > share) {
+                return share;
+            }
+            left -= sizes[i];
+        }
+        return Long.MAX_VALUE;
+    }
+}

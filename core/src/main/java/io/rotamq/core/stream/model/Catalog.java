@@ -1,0 +1,148 @@
+package io.rotamq.core.stream.model;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** All declared streams. Immutable; each change returns another catalog. */
+public final class Catalog {
+    /** User property of a dead letter that holds its routing key. */
+    public static final String ORIGINAL_KEY = "original-key";
+
+    private final Map<String, StreamDefinition> streams = new TreeMap<>();
+
+    public Catalog(Collection<StreamDefinition> all) {
+        all.forEach(stream -> streams.put(stream.name(), stream));
+    }
+
+    /** Sorted by name. */
+    public List<StreamDefinition> streams() {
+        return List.copyOf(streams.values());
+    }
+
+    public Optional<StreamDefinition> find(String name) {
+        return Optional.ofNullable(streams.get(name));
+    }
+
+    public StreamDefinition get(String name) throws StreamException {
+        return find(name)
+                .orElseThrow(() -> StreamException.notFound("there is no stream \"" + name + "\""));
+    }
+
+    public Optional<StreamDefinition> capturing(TopicName topic) {
+        return streams.values().stream().filter(stream -> stream.captures(topic)).findFirst();
+    }
+
+    public Optional<StreamDefinition> covering(TopicFilter filter) {
+        return streams.values().stream().filter(stream -> stream.covers(filter)).findFirst();
+    }
+
+    /** Adds a stream, or replaces the one of the same name. */
+    public Catalog with(StreamDefinition stream) {
+        Catalog next = new Catalog(streams.values());
+        next.streams.put(stream.name(), stream);
+        return next;
+    }
+
+    /**
+     * Like {@link #with}, but subscriptions that the stream does not mention stay, and paused ones
+     * stay paused.
+     */
+    public Catalog merge(StreamDefinition stream) {
+        StreamDefinition merged = stream;
+        for (SubscriptionDefinition old :
+                find(stream.name()).map(StreamDefinition::subscriptions).orElse(List.of())) {
+            merged =
+                    merged.with(
+                            stream.subscription(old.group()).orElse(old).withPaused(old.paused()));
+        }
+        return with(merged);
+    }
+
+    public Catalog without(String name) throws StreamException {
+        StreamDefinition removed = get(name);
+        for (StreamDefinition stream : streams.values()) {
+            if (deadLetterTopics(stream).stream().anyMatch(removed::captures)) {
+                throw StreamException.conflict(
+                        "stream %s holds the dead letters of stream %s; change that dead-letter-topic first"
+                                .formatted(name, stream.name()));
+            }
+        }
+        Catalog next = new Catalog(streams.values());
+        next.streams.remove(name);
+        return next;
+    }
+
+    /**
+     * Makes this catalog the successor of another: adds a stream for each dead-letter topic that
+     * none captures, checks the result, and gives what is new an identifier.
+     */
+    public Catalog resolve(Catalog previous, LongSupplier ids) throws StreamException {
+        Catalog next = new Catalog(streams.values());
+        for (StreamDefinition stream : streams.values()) {
+            CatalogRules.checkStream(stream, previous.streams.get(stream.name()));
+            deadLetterTopics(stream).forEach(topic -> next.captureDeadLetters(stream, topic));
+        }
+        CatalogRules.checkTogether(next, previous);
+        next.streams.replaceAll(
+                (name, stream) -> identified(stream, previous.streams.get(name), ids));
+        return next;
+    }
+
+    static List<TopicName> deadLetterTopics(StreamDefinition stream) {
+        List<TopicName> topics = new ArrayList<>();
+        for (SubscriptionDefinition subscription : stream.subscriptions()) {
+            TopicName topic = subscription.policy().deadLetterTopic();
+            if (topic != null) {
+                topics.add(topic);
+            }
+        }
+        return topics;
+    }
+
+    private void captureDeadLetters(StreamDefinition origin, TopicName topic) {
+        if (capturing(topic).isPresent()) {
+            return;
+        }
+        String name = origin.name() + "-dead";
+        for (int n = 2; streams.containsKey(name); n++) {
+            name = origin.name() + "-dead-" + n;
+        }
+        TopicFilter filter = Objects.requireNonNull(TopicFilter.parse(topic.toString()));
+        streams.put(
+                name,
+                new StreamDefinition(
+                        0,
+                        name,
+                        List.of(filter),
+                        1,
+                        new RoutingKey.UserProperty(ORIGINAL_KEY),
+                        Retention.FOREVER,
+                        origin.clientSubscriptions(),
+                        List.of()));
+    }
+
+    private static StreamDefinition identified(
+            StreamDefinition stream, @Nullable StreamDefinition old, LongSupplier ids) {
+        if (stream.equals(old)) {
+            return stream;
+        }
+        List<SubscriptionDefinition> subscriptions = new ArrayList<>();
+        for (SubscriptionDefinition each : stream.subscriptions()) {
+            Optional<SubscriptionDefinition> known =
+                    old == null ? Optional.empty() : old.subscription(each.group());
+            subscriptions.add(
+                    each.withId(known.map(SubscriptionDefinition::id).orElseGet(ids::getAsLong)));
+        }
+        return stream.with(old == null ? ids.getAsLong() : old.id(), subscriptions);
+    }
+}

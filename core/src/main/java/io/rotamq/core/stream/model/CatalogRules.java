@@ -1,0 +1,141 @@
+package io.rotamq.core.stream.model;
+
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What makes a set of stream definitions valid, however they were declared. */
+final class CatalogRules {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Pattern RESERVED = Pattern.compile("(?s)\\$(SYS|share|queue)(/.*)?");
+
+    private CatalogRules() {}
+
+    static void checkStream(StreamDefinition stream, @Nullable StreamDefinition old)
+            throws StreamException {
+        if (stream.equals(old)) {
+            return;
+        }
+        if (old == null && !NAME.matcher(stream.name()).matches()) {
+            throw StreamException.invalid(
+                    "\""
+                            + stream.name()
+                            + "\" is not a stream name; allowed: up to 100 letters, digits, dots,"
+                            + " dashes and underscores, beginning with a letter or digit");
+        }
+        if (old != null
+                && (old.partitions() != stream.partitions() || !old.key().equals(stream.key()))) {
+            throw StreamException.conflict(
+                    "stream "
+                            + stream.name()
+                            + ": partitions and key cannot be changed, since stored messages would"
+                            + " lose their order per key; restore them, or delete the stream"
+                            + " first");
+        }
+        for (TopicFilter filter : stream.topics()) {
+            if (RESERVED.matcher(filter.toString()).matches()) {
+                throw invalid(stream, "topics: " + filter + " is reserved for the broker");
+            }
+        }
+        if (stream.subscriptions().size() > StreamDefinition.MAX_SUBSCRIPTIONS) {
+            throw invalid(
+                    stream,
+                    "no more than " + StreamDefinition.MAX_SUBSCRIPTIONS + " subscriptions");
+        }
+        Set<SubscriptionFilter> groups = new HashSet<>();
+        for (SubscriptionDefinition subscription : stream.subscriptions()) {
+            if (!groups.add(subscription.group())) {
+                throw invalid(stream, subscription.group() + " is declared twice");
+            }
+            checkSubscription(stream, subscription);
+        }
+    }
+
+    private static void checkSubscription(
+            StreamDefinition stream, SubscriptionDefinition subscription) throws StreamException {
+        SubscriptionFilter group = subscription.group();
+        if (!group.equals(SubscriptionFilter.parse(group.toString()))) {
+            throw invalid(
+                    stream,
+                    group
+                            + " is not a shared subscription; share is one topic level without"
+                            + " wildcards, and filter has no $share prefix");
+        }
+        if (!stream.covers(subscription.filter())) {
+            throw invalid(
+                    stream,
+                    group
+                            + " would miss messages: its filter must lie within one of the stream's"
+                            + " topics "
+                            + stream.topics());
+        }
+        TopicName deadLetters = subscription.policy().deadLetterTopic();
+        if (deadLetters == null
+                && subscription.policy().onReject() == DeliveryPolicy.OnReject.DEAD_LETTER) {
+            throw invalid(stream, group + ": on-reject dead_letter needs a dead-letter-topic");
+        }
+        if (deadLetters != null && RESERVED.matcher(deadLetters.toString()).matches()) {
+            throw invalid(
+                    stream,
+                    group + ": dead-letter-topic " + deadLetters + " is reserved for the broker");
+        }
+    }
+
+    static void checkTogether(Catalog catalog, Catalog previous) throws StreamException {
+        Set<String> loopFree = new HashSet<>();
+        for (StreamDefinition stream : catalog.streams()) {
+            if (previous.find(stream.name()).filter(stream::equals).isPresent()) {
+                continue;
+            }
+            for (StreamDefinition other : catalog.streams()) {
+                if (!other.name().equals(stream.name())) {
+                    checkDisjoint(stream, other);
+                }
+            }
+            checkNoLoop(catalog, stream, new ArrayList<>(), loopFree);
+        }
+    }
+
+    private static void checkDisjoint(StreamDefinition stream, StreamDefinition other)
+            throws StreamException {
+        for (TopicFilter filter : stream.topics()) {
+            if (other.topics().stream().anyMatch(each -> TopicFilters.overlap(filter, each))) {
+                throw StreamException.conflict(
+                        "stream %s: %s overlaps the topics %s of stream %s; a topic belongs to one stream"
+                                .formatted(stream.name(), filter, other.topics(), other.name()));
+            }
+        }
+    }
+
+    private static void checkNoLoop(
+            Catalog catalog, StreamDefinition stream, List<String> path, Set<String> loopFree)
+            throws StreamException {
+        if (path.contains(stream.name())) {
+            throw invalid(
+                    stream,
+                    "dead-letter loop "
+                            + String.join(" -> ", path)
+                            + " -> "
+                            + stream.name()
+                            + "; choose a dead-letter-topic that these streams do not capture");
+        }
+        if (loopFree.contains(stream.name())) {
+            return;
+        }
+        path.add(stream.name());
+        for (TopicName topic : Catalog.deadLetterTopics(stream)) {
+            checkNoLoop(catalog, catalog.capturing(topic).orElseThrow(), path, loopFree);
+        }
+        loopFree.add(path.removeLast());
+    }
+
+    private static StreamException invalid(StreamDefinition stream, String problem) {
+        return StreamException.invalid("stream " + stream.name() + ": " + problem);
+    }
+}

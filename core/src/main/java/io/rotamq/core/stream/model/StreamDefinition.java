@@ -1,0 +1,99 @@
+package io.rotamq.core.stream.model;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A declared stream.
+ *
+ * @param id tells it from deleted streams of the same name; 0 until the catalog assigns it
+ * @param clientSubscriptions whether SUBSCRIBE may declare durable subscriptions
+ */
+public record StreamDefinition(
+        long id,
+        String name,
+        List<TopicFilter> topics,
+        int partitions,
+        RoutingKey key,
+        Retention retention,
+        boolean clientSubscriptions,
+        List<SubscriptionDefinition> subscriptions) {
+    public static final int MAX_PARTITIONS = 256;
+    public static final int MAX_SUBSCRIPTIONS = 256;
+
+    public StreamDefinition {
+        topics = List.copyOf(topics);
+        subscriptions = List.copyOf(subscriptions);
+    }
+
+    public String logName(int partition) {
+        return name + "-" + id + "/" + partition;
+    }
+
+    public boolean captures(TopicName topic) {
+        return topics.stream().anyMatch(filter -> filter.matches(topic));
+    }
+
+    /** Whether it captures every topic that the filter matches. */
+    public boolean covers(TopicFilter filter) {
+        return topics.stream().anyMatch(captured -> TopicFilters.covers(captured, filter));
+    }
+
+    public Optional<SubscriptionDefinition> subscription(SubscriptionFilter group) {
+        return subscriptions.stream().filter(each -> each.group().equals(group)).findFirst();
+    }
+
+    /**
+     * Finds a subscription by its share name.
+     *
+     * @param filter needed only if several subscriptions have that share name
+     */
+    public SubscriptionDefinition subscription(String share, @Nullable String filter)
+            throws StreamException {
+        List<SubscriptionDefinition> found =
+                subscriptions.stream()
+                        .filter(each -> each.share().equals(share))
+                        .filter(each -> filter == null || each.filter().toString().equals(filter))
+                        .toList();
+        if (found.isEmpty()) {
+            throw StreamException.notFound(
+                    "stream %s has no subscription \"%s\"%s"
+                            .formatted(
+                                    name, share, filter == null ? "" : " with filter " + filter));
+        }
+        if (found.size() > 1) {
+            throw StreamException.invalid(
+                    "several subscriptions are named \"%s\"; give the filter, one of %s"
+                            .formatted(
+                                    share,
+                                    found.stream().map(SubscriptionDefinition::filter).toList()));
+        }
+        return found.getFirst();
+    }
+
+    /** Adds a subscription, or replaces the one of the same share group. */
+    public StreamDefinition with(SubscriptionDefinition subscription) {
+        List<SubscriptionDefinition> all = new ArrayList<>(subscriptions);
+        subscription(subscription.group())
+                .ifPresentOrElse(
+                        old -> all.set(all.indexOf(old), subscription),
+                        () -> all.add(subscription));
+        return with(id, all);
+    }
+
+    StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
+        return new StreamDefinition(
+                newId, name, topics, partitions, key, retention, clientSubscriptions, all);
+    }
+
+    public StreamDefinition without(SubscriptionFilter group) {
+        return with(
+                id, subscriptions.stream().filter(each -> !each.group().equals(group)).toList());
+    }
+}

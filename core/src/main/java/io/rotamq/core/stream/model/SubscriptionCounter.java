@@ -1,0 +1,32 @@
+package io.rotamq.core.stream.model;
+
+import java.util.Locale;
+
+/** What is counted for each durable subscription. */
+public enum SubscriptionCounter {
+    DELIVERED("Deliveries, including repeated ones"),
+    REDELIVERED("Deliveries after a failed attempt"),
+    ACKNOWLEDGED("Messages acknowledged"),
+    REJECTED("Deliveries answered with an error code"),
+    TIMED_OUT("Deliveries not answered within ack-timeout"),
+    LATE_ACKS("Answers ignored because their attempt had ended"),
+    DEAD_LETTERED("Messages moved to the dead-letter topic"),
+    DISCARDED("Messages given up without a dead letter"),
+    SKIPPED("Messages whose key no connected consumer's filter matched"),
+    EXPIRED("Messages that expired before delivery"),
+    REMOVED("Unacknowledged messages removed by retention");
+
+    private final String description;
+
+    SubscriptionCounter(String description) {
+        this.description = description;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,64 @@
+package io.rotamq.core.stream.model;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A durable subscription at one moment. Counts are since the broker started. */
+public record SubscriptionStatus(
+        SubscriptionDefinition definition,
+        List<String> consumers,
+        List<Progress> partitions,
+        Map<SubscriptionCounter, Long> counts) {
+    /**
+     * Its progress in one partition.
+     *
+     * @param position the lowest unacknowledged offset, or the end
+     * @param lag unacknowledged messages; those not read yet count whether or not the filter
+     *     matches
+     * @param oldestAge milliseconds since the message at the position was stored
+     * @param activeConsumer for exclusive and failover
+     */
+    public record Progress(
+            int partition,
+            long position,
+            long lag,
+            int inFlight,
+            long oldestAge,
+            @Nullable String activeConsumer,
+            BlockedKeys blocked) {}
+
+    /** Keys with messages that cannot be sent whatever the credit, and the oldest few of them. */
+    public record BlockedKeys(int count, List<BlockedKey> oldest) {
+        public static final BlockedKeys NONE = new BlockedKeys(0, List.of());
+    }
+
+    /**
+     * One blocked key.
+     *
+     * @param offset of its oldest unacknowledged message
+     * @param queued messages behind that one
+     * @param reason {@code unacknowledged}, {@code retry} or {@code no_consumer}
+     */
+    public record BlockedKey(String key, long offset, int queued, String reason) {}
+
+    public long lag() {
+        return partitions.stream().mapToLong(Progress::lag).sum();
+    }
+
+    public int inFlight() {
+        return partitions.stream().mapToInt(Progress::inFlight).sum();
+    }
+
+    public long oldestAge() {
+        return partitions.stream().mapToLong(Progress::oldestAge).max().orElse(0);
+    }
+
+    public int blockedKeys() {
+        return partitions.stream().mapToInt(each -> each.blocked().count()).sum();
+    }
+
+    public long count(SubscriptionCounter counter) {
+        return counts.getOrDefault(counter, 0L);
+    }
+}

@@ -1,0 +1,85 @@
+package io.rotamq.server.admin;
+
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.server.stream.StreamService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The figures of each stream and durable subscription. */
+public record StreamMetrics(StreamService streams) implements MetricsSource {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamMetrics.class);
+    private static final String SUBSCRIPTION = "rotamq_stream_subscription_";
+    private static final double MILLIS = 1_000;
+
+    @Override
+    public void collect(MetricsSink sink) {
+        try {
+            streams.list().forEach(stream -> stream(sink, stream));
+        } catch (StreamException e) {
+            LOG.warn("No metrics of streams: {}", e.getMessage());
+        }
+    }
+
+    private static void stream(MetricsSink sink, StreamStatus stream) {
+        String name = stream.definition().name();
+        sink.gauge(
+                "rotamq_stream_messages",
+                "Messages retained",
+                (double) stream.messages(),
+                "stream",
+                name);
+        sink.gauge(
+                "rotamq_stream_bytes",
+                "Bytes retained, before compression",
+                (double) stream.bytes(),
+                "stream",
+                name);
+        sink.counter(
+                "rotamq_stream_appended_total",
+                "Messages stored",
+                (double) stream.appended(),
+                "stream",
+                name);
+        stream.subscriptions().forEach(each -> subscription(sink, name, each));
+    }
+
+    private static void subscription(MetricsSink sink, String stream, SubscriptionStatus status) {
+        SubscriptionDefinition definition = status.definition();
+        String[] labels = {
+            "stream", stream, "share", definition.share(), "filter", definition.filter().toString()
+        };
+        sink.gauge(SUBSCRIPTION + "lag", "Unacknowledged messages", (double) status.lag(), labels);
+        sink.gauge(SUBSCRIPTION + "in_flight", "Unanswered deliveries", status.inFlight(), labels);
+        sink.gauge(
+                SUBSCRIPTION + "oldest_unacknowledged_seconds",
+                "Age of the oldest unacknowledged message",
+                status.oldestAge() / MILLIS,
+                labels);
+        sink.gauge(
+                SUBSCRIPTION + "blocked_keys",
+                "Keys whose messages cannot be sent whatever the credit",
+                status.blockedKeys(),
+                labels);
+        sink.gauge(
+                SUBSCRIPTION + "consumers",
+                "Connected consumers",
+                status.consumers().size(),
+                labels);
+        sink.gauge(
+                SUBSCRIPTION + "paused",
+                "1 while it is paused",
+                definition.paused() ? 1 : 0,
+                labels);
+        status.counts()
+                .forEach(
+                        (counter, count) ->
+                                sink.counter(
+                                        SUBSCRIPTION + counter.label() + "_total",
+                                        counter.description(),
+                                        (double) count,
+                                        labels));
+    }
+}

@@ -1,0 +1,66 @@
+package io.rotamq.server.config;
+
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Streams.
+ *
+ * @param declared those of the configuration file
+ */
+public record StreamSettings(List<StreamDefinition> declared) {
+    public static final StreamSettings NONE = new StreamSettings(List.of());
+
+    public static final String NOT_IN_A_CLUSTER =
+            "streams are not available in a cluster; they need a standalone broker";
+
+    static final Setting<List<Raw.Entry>> STREAMS =
+            Setting.of(
+                    "streams",
+                    new EntryList(StreamOptions.STREAM),
+                    "",
+                    "Streams to create or update at every start. Removing an entry deletes"
+                            + " nothing.");
+
+    static final Section SECTION =
+            new Section(
+                    "Streams",
+                    "See [streams](streams.md), also for the options of a subscription.",
+                    List.of(STREAMS));
+
+    public StreamSettings {
+        declared = List.copyOf(declared);
+    }
+
+    static StreamSettings of(Values values) throws ConfigurationException {
+        Map<String, StreamDefinition> streams = new LinkedHashMap<>();
+        for (Raw.Entry entry : values.get(STREAMS)) {
+            StreamDefinition stream = StreamOptions.stream(entry);
+            if (streams.put(stream.name(), stream) != null) {
+                throw ConfigurationException.at(
+                        entry.origin(),
+                        entry.name(),
+                        "stream " + stream.name() + " is declared twice");
+            }
+        }
+        if (streams.isEmpty()) {
+            return NONE;
+        }
+        if (ClusterSettings.of(values).enabled()) {
+            throw values.conflict(STREAMS, NOT_IN_A_CLUSTER);
+        }
+        if (!StoreSettings.of(values).enabled()) {
+            throw values.conflict(STREAMS, "streams need storage.enabled: true");
+        }
+        try {
+            new Catalog(streams.values()).resolve(new Catalog(List.of()), () -> 0);
+        } catch (StreamException e) {
+            throw values.conflict(STREAMS, e.getMessage());
+        }
+        return new StreamSettings(List.copyOf(streams.values()));
+    }
+}

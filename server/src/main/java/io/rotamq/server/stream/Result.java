@@ -1,0 +1,54 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Lets a thread outside the core wait for an operation on streams. */
+final class Result<T> implements Callback<T> {
+    /** Shorter than the command line's patience, so that the reason reaches the operator. */
+    private static final long PATIENCE_SECONDS = 25;
+
+    private final CompletableFuture<T> future = new CompletableFuture<>();
+
+    /** Starts an operation. */
+    interface Request<T> {
+        void start(Callback<T> then) throws StreamException;
+    }
+
+    static <T> T of(Request<T> request) throws StreamException {
+        Result<T> result = new Result<>();
+        request.start(result);
+        return result.await();
+    }
+
+    @Override
+    public void done(T result) {
+        future.complete(result);
+    }
+
+    @Override
+    public void failed(StreamException problem) {
+        future.completeExceptionally(problem);
+    }
+
+    T await() throws StreamException {
+        try {
+            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw (StreamException) Objects.requireNonNull(e.getCause());
+        } catch (TimeoutException e) {
+            throw StreamException.unavailable(
+                    "storage did not answer within "
+                            + PATIENCE_SECONDS
+                            + " s; the operation may still complete");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw StreamException.unavailable("interrupted; the operation may still complete");
+        }
+    }
+}

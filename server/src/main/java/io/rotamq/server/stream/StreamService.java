@@ -1,0 +1,247 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.core.port.Logs;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.Redrive;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.config.StreamOptions;
+import io.rotamq.server.config.StreamSettings;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What operators do with streams, as blocking calls; never for a shard's thread. What the
+ * configuration file declares cannot be changed here, since the next start would undo that.
+ */
+public final class StreamService {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamService.class);
+    private static final long MAX_CACHE_BYTES = 64 << 20;
+
+    private final Streams streams;
+    private final Catalog file;
+    private @Nullable Result<Catalog> opening;
+
+    public StreamService(Streams streams, StreamSettings settings) {
+        this.streams = streams;
+        this.file = new Catalog(settings.declared());
+    }
+
+    /** Finds the stored streams, before the node recovers. */
+    public void open(Store store, Logs logs) {
+        Result<Catalog> opened = new Result<>();
+        opening = opened;
+        streams.open(
+                store,
+                logs,
+                Math.min(MAX_CACHE_BYTES, Runtime.getRuntime().maxMemory() / 8),
+                opened);
+    }
+
+    /**
+     * In place of {@link #open}. Stored streams would silently stop capturing, so they prevent the
+     * start.
+     */
+    public void disableForCluster(@Nullable Store store) throws StreamException {
+        streams.disable(StreamSettings.NOT_IN_A_CLUSTER);
+        List<String> names =
+                store == null
+                        ? List.of()
+                        : Streams.stored(store).stream()
+                                .filter(each -> !each.deleted())
+                                .map(each -> each.stream().name())
+                                .toList();
+        if (!names.isEmpty()) {
+            throw StreamException.conflict(
+                    StreamSettings.NOT_IN_A_CLUSTER
+                            + ", and this store holds "
+                            + names
+                            + ": start it standalone and delete them, or use another data"
+                            + " directory");
+        }
+    }
+
+    /** Once the shards work: waits for the stored streams, then applies the configuration file. */
+    public void start() throws StreamException {
+        if (opening != null) {
+            opening.await();
+        }
+        if (!file.streams().isEmpty()) {
+            change(
+                    current -> {
+                        Catalog next = current;
+                        for (StreamDefinition declared : file.streams()) {
+                            next = next.merge(declared);
+                        }
+                        return next;
+                    });
+        }
+    }
+
+    public List<StreamStatus> list() throws StreamException {
+        return Result.of(then -> streams.status(then));
+    }
+
+    public StreamStatus status(String name) throws StreamException {
+        return Result.of(then -> streams.status(name, then));
+    }
+
+    public SubscriptionStatus status(String name, SubscriptionFilter group) throws StreamException {
+        return status(name).subscriptions().stream()
+                .filter(each -> each.definition().group().equals(group))
+                .findFirst()
+                .orElseThrow(() -> gone(group));
+    }
+
+    public StreamDefinition definition(String name) throws StreamException {
+        return streams.catalog().get(name);
+    }
+
+    public StreamStatus create(Map<?, ?> request) throws StreamException {
+        StreamDefinition stream = StreamOptions.stream(Map.of(), request);
+        change(
+                current -> {
+                    if (current.find(stream.name()).isPresent()) {
+                        throw StreamException.conflict(
+                                "stream " + stream.name() + " exists already");
+                    }
+                    return current.with(stream);
+                });
+        LOG.info("Created stream {}", stream.name());
+        return status(stream.name());
+    }
+
+    /** Changes the options that the request names. */
+    public StreamStatus update(String name, Map<?, ?> request) throws StreamException {
+        refuseIfInFile(file.find(name).isPresent(), "stream " + name);
+        change(
+                current -> {
+                    StreamDefinition next =
+                            StreamOptions.stream(
+                                    StreamOptions.describe(current.get(name)), request);
+                    if (!next.name().equals(name)) {
+                        throw StreamException.invalid("name: a stream cannot be renamed");
+                    }
+                    return current.merge(next);
+                });
+        LOG.info("Updated stream {}", name);
+        return status(name);
+    }
+
+    public void delete(String name) throws StreamException {
+        refuseIfInFile(file.find(name).isPresent(), "stream " + name);
+        long messages = status(name).messages();
+        change(current -> current.without(name));
+        LOG.info("Deleted stream {} with {} messages", name, messages);
+    }
+
+    /** Creates a subscription; its filter may be left out if the stream has only one. */
+    public SubscriptionStatus subscribe(String name, Map<?, ?> request) throws StreamException {
+        List<TopicFilter> topics = definition(name).topics();
+        SubscriptionDefinition added =
+                StreamOptions.subscription(
+                        topics.size() == 1 ? Map.of("filter", topics.getFirst()) : Map.of(),
+                        request);
+        change(
+                current -> {
+                    if (current.get(name).subscription(added.group()).isPresent()) {
+                        throw StreamException.conflict(
+                                "subscription " + added.group() + " exists already");
+                    }
+                    return current.with(current.get(name).with(added));
+                });
+        return status(name, added.group());
+    }
+
+    public SubscriptionStatus updateSubscription(
+            String name, SubscriptionFilter group, Map<?, ?> request) throws StreamException {
+        refuseIfInFile(name, group);
+        change(
+                current -> {
+                    SubscriptionDefinition old = subscription(current, name, group);
+                    SubscriptionDefinition next =
+                            StreamOptions.subscription(StreamOptions.describe(old), request);
+                    if (!next.group().equals(group) || !next.start().equals(old.start())) {
+                        throw StreamException.invalid(
+                                "share, filter and start cannot be changed; seek moves a"
+                                        + " subscription");
+                    }
+                    return current.with(current.get(name).with(next.withPaused(old.paused())));
+                });
+        return status(name, group);
+    }
+
+    public void unsubscribe(String name, SubscriptionFilter group) throws StreamException {
+        refuseIfInFile(name, group);
+        change(current -> current.with(current.get(name).without(group)));
+    }
+
+    public SubscriptionStatus pause(String name, SubscriptionFilter group, boolean paused)
+            throws StreamException {
+        change(
+                current ->
+                        current.with(
+                                current.get(name)
+                                        .with(
+                                                subscription(current, name, group)
+                                                        .withPaused(paused))));
+        return status(name, group);
+    }
+
+    public SubscriptionStatus seek(
+            String name, SubscriptionFilter group, @Nullable Integer partition, Position to)
+            throws StreamException {
+        Result.<List<Long>>of(then -> streams.seek(name, group, partition, to, then));
+        return status(name, group);
+    }
+
+    public List<StreamRecord> read(String name, int partition, Position from, int max)
+            throws StreamException {
+        return Result.of(then -> streams.read(name, partition, from, max, then));
+    }
+
+    public Redrive.Result redrive(String name, SubscriptionFilter group, int limit)
+            throws StreamException {
+        return Result.of(then -> streams.redrive(name, group, limit, then));
+    }
+
+    private void change(Streams.Change change) throws StreamException {
+        Result.<Catalog>of(then -> streams.change(change, then));
+    }
+
+    private static SubscriptionDefinition subscription(
+            Catalog catalog, String name, SubscriptionFilter group) throws StreamException {
+        return catalog.get(name).subscription(group).orElseThrow(() -> gone(group));
+    }
+
+    private static StreamException gone(SubscriptionFilter group) {
+        return StreamException.notFound("subscription " + group + " has been deleted");
+    }
+
+    private void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
+        refuseIfInFile(
+                file.find(name).flatMap(stream -> stream.subscription(group)).isPresent(),
+                "subscription " + group);
+    }
+
+    private static void refuseIfInFile(boolean inFile, String what) throws StreamException {
+        if (inFile) {
+            throw StreamException.conflict(
+                    what
+                            + " is declared in the configuration file: change or remove it there,"
+                            + " and restart the broker");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.rotamq.server.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.server.config.StreamOptions;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Streams, subscriptions and stored messages as the admin API shows them. */
+public final class StreamViews {
+    private static final double MILLIS = 1_000;
+
+    private StreamViews() {}
+
+    public static Map<String, Object> of(StreamStatus stream) {
+        Map<String, Object> view = StreamOptions.describe(stream.definition());
+        view.put("messages", stream.messages());
+        view.put("bytes", stream.bytes());
+        view.put("offsets", stream.partitions());
+        view.put("subscriptions", stream.subscriptions().stream().map(StreamViews::of).toList());
+        return view;
+    }
+
+    public static Map<String, Object> of(SubscriptionStatus subscription) {
+        Map<String, Object> view = StreamOptions.describe(subscription.definition());
+        view.put("paused", subscription.definition().paused());
+        view.put("consumers", subscription.consumers());
+        view.put("lag", subscription.lag());
+        view.put("in-flight", subscription.inFlight());
+        view.put("oldest-unacknowledged-seconds", subscription.oldestAge() / MILLIS);
+        view.put("blocked-keys", subscription.blockedKeys());
+        Map<String, Long> counts = new LinkedHashMap<>();
+        subscription
+                .counts()
+                .forEach((counter, count) -> counts.put(counter.label().replace('_', '-'), count));
+        view.put("counts", counts);
+        view.put("cursors", subscription.partitions().stream().map(StreamViews::cursor).toList());
+        return view;
+    }
+
+    /** A payload that is not UTF-8 text is given in Base64. */
+    public static Map<String, Object> of(int partition, StreamRecord record) {
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("partition", partition);
+        view.put("offset", record.offset());
+        view.put("time", Instant.ofEpochMilli(record.time()).toString());
+        view.put("topic", record.topic().toString());
+        view.put("key", record.key());
+        view.put("publisher", record.publisher());
+        view.put("qos", record.qos());
+        view.put("user-properties", UserProperties.decode(record.properties()));
+        try {
+            view.put(
+                    "payload",
+                    UTF_8.newDecoder().decode(ByteBuffer.wrap(record.payload())).toString());
+        } catch (CharacterCodingException e) {
+            view.put("payload-base64", Base64.getEncoder().encodeToString(record.payload()));
+        }
+        return view;
+    }
+
+    private static Map<String, Object> cursor(SubscriptionStatus.Progress progress) {
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("partition", progress.partition());
+        view.put("position", progress.position());
+        view.put("lag", progress.lag());
+        view.put("in-flight", progress.inFlight());
+        view.put("oldest-unacknowledged-seconds", progress.oldestAge() / MILLIS);
+        if (progress.activeConsumer() != null) {
+            view.put("active-consumer", progress.activeConsumer());
+        }
+        view.put("blocked", progress.blocked().oldest());
+        return view;
+    }
+}
