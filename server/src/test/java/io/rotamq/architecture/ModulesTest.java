@@ -86,7 +86,7 @@ class ModulesTest {
     }
 
     @Test
-    void storageKnowsOnlyThePortsOfTheCoreAndRocksDb() {
+    void storageKnowsOnlyThePortsOfTheCoreAndItsEngines() {
         classes()
                 .that()
                 .resideInAPackage("io.rotamq.storage..")
@@ -98,6 +98,7 @@ class ModulesTest {
                         "java..",
                         "org.jspecify..",
                         "org.rocksdb..",
+                        "software.amazon.awssdk..",
                         "org.slf4j..")
                 .check(Production.CLASSES);
     }
@@ -240,6 +241,17 @@ class ModulesTest {
                         "io.rotamq.storage..",
                         "io.rotamq.cluster..",
                         "io.rotamq.server..")
+                .check(Production.CLASSES);
+    }
+
+    @Test
+    void onlyTheColdTierKnowsS3() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.rotamq.storage.cold")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon.awssdk..")
                 .check(Production.CLASSES);
     }
 }
