@@ -25,6 +25,10 @@ public record Configuration(
         return node.data().resolve("store");
     }
 
+    public StreamSettings streams() {
+        return node.streams();
+    }
+
     static Configuration of(Values values) throws ConfigurationException {
         return new Configuration(
                 NodeSettings.of(values),

@@ -6,16 +6,22 @@ import java.util.List;
 /**
  * This process.
  *
- * @param data the directory for what outlives the process
+ * @param data the directory for persistent state
  * @param shards the number of event loops, each with its part of the sessions; 0: one for two cores
+ * @param streams the streams that it creates at startup
  */
-public record NodeSettings(Path data, int shards) {
+public record NodeSettings(Path data, int shards, StreamSettings streams) {
+    /** Without streams. */
+    public NodeSettings(Path data, int shards) {
+        this(data, shards, StreamSettings.NONE);
+    }
+
     static final Setting<Path> DATA =
             Setting.of(
                     "node.data",
                     Kinds.directory(),
                     "data",
-                    "The directory for what outlives the process. `--data` sets it too.");
+                    "The directory for persistent state. `--data` sets it too.");
     static final Setting<Integer> SHARDS =
             Setting.of(
                     "node.shards",
@@ -26,7 +32,7 @@ public record NodeSettings(Path data, int shards) {
 
     static final Section SECTION = new Section("Node", "", List.of(DATA, SHARDS));
 
-    static NodeSettings of(Values values) {
-        return new NodeSettings(values.get(DATA), values.get(SHARDS));
+    static NodeSettings of(Values values) throws ConfigurationException {
+        return new NodeSettings(values.get(DATA), values.get(SHARDS), StreamSettings.of(values));
     }
 }

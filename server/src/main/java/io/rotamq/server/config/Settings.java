@@ -22,6 +22,7 @@ final class Settings {
                     SessionSettings.SECTION,
                     SubscriptionSettings.SECTION,
                     SharingSettings.SECTION,
+                    StreamSettings.SECTION,
                     RetainedSettings.SECTION,
                     SysSettings.SECTION,
                     LogSettings.SECTION,

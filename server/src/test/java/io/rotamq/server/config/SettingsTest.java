@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table of settings as a whole. */
 class SettingsTest {
@@ -57,6 +59,8 @@ class SettingsTest {
                     entry("mqtt.wildcard-subscription-available", "false"),
                     entry("mqtt.subscription-identifiers-available", "false"),
                     entry("mqtt.receive-maximum", "20"),
+                    entry("mqtt.receive-maximum-overrun", "slow"),
+                    entry("mqtt.control-characters", "refuse"),
                     entry("mqtt.topic-alias-maximum", "0"),
                     entry("mqtt.topic-alias-maximum-outbound", "0"),
                     entry("mqtt.server-keep-alive", "60"),
@@ -97,6 +101,10 @@ class SettingsTest {
                     entry("sharing.max-retry-delay", "5s"),
                     entry("sharing.dead-letter-topic", "dead/jobs"),
                     entry("sharing.rules", "[{share: \"a*\", backlog.high-water: 10}]"),
+                    entry(
+                            "streams",
+                            "[{name: s, topics: [a/#, 'b,c'], subscriptions: [{share: g, filter:"
+                                    + " a/#}]}]"),
                     entry("retained.max-messages", "5"),
                     entry("retained.max-bytes", "1MiB"),
                     entry("sys.interval", "1m"),
@@ -142,11 +150,14 @@ class SettingsTest {
         }
     }
 
-    @Test
-    void showWhatCanBeReadAgain() throws Exception {
+    /** Streams need storage and exclude a cluster, so not all can be set at once. */
+    @ParameterizedTest
+    @ValueSource(strings = {"streams", "(storage|cluster).enabled"})
+    void showWhatCanBeReadAgain(String omitted) throws Exception {
         Files.createFile(directory.resolve("some.pem"));
         String all =
                 OTHER_VALUES.entrySet().stream()
+                        .filter(other -> !other.getKey().matches(omitted))
                         .map(other -> other.getKey() + ": " + other.getValue())
                         .collect(Collectors.joining("\n"));
         LoadedConfiguration loaded =
@@ -164,6 +175,7 @@ class SettingsTest {
                 .extracting(LoadedConfiguration.Line::value)
                 .isEqualTo(loaded.lines().stream().map(LoadedConfiguration.Line::value).toList());
         assertThat(again.configuration().sharing()).isEqualTo(loaded.configuration().sharing());
+        assertThat(again.configuration().streams()).isEqualTo(loaded.configuration().streams());
         assertThat(again.configuration().security()).isEqualTo(loaded.configuration().security());
     }
 
@@ -181,7 +193,8 @@ class SettingsTest {
                 .allSatisfy(
                         setting -> {
                             assertThat(setting.key())
-                                    .matches("[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+");
+                                    .matches(
+                                            "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams");
                             assertThat(setting.doc()).endsWith(".");
                         });
     }
