@@ -20,20 +20,6 @@ class MainTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** Asks to stop at once. */
-    private static final class StopAtOnce implements StopSignal {
-        @Override
-        public void arm() {}
-
-        @Override
-        public void await() {}
-
-        @Override
-        public void exit(int status) {
-            throw new AssertionError("a command returns its status");
-        }
-    }
-
     @Test
     void startsSaysWhereItListensAndStopsInOrder() {
         assertThat(run("start")).isZero();
@@ -229,6 +215,6 @@ class MainTest {
                         new PrintWriter(out, true),
                         new PrintWriter(err, true),
                         prompt -> password);
-        return new Main(broker, new StopAtOnce()).run(surroundings, arguments);
+        return new Main(broker, new Cli.StopAtOnce()).run(surroundings, arguments);
     }
 }

@@ -1,0 +1,102 @@
+package io.rotamq.compatibility;
+
+import io.rotamq.server.cli.Cli;
+import io.rotamq.server.config.Assignment;
+import io.rotamq.server.config.ConfigurationException;
+import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.LoadedConfiguration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Lists the settings, commands and flags of the build on the class path from its own output. */
+final class CommandSurface {
+    private static final String ENTRIES = "a list of entries with ";
+    private static final Pattern FLAG = Pattern.compile("(?m)^  (?:(-\\w),|   ) (--[\\w-]+=?)");
+    private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z-]+)[ ,]");
+
+    private CommandSurface() {}
+
+    /** Each key with its default, unless that depends on the heap, and the keys of list entries. */
+    static Set<String> settings() throws ConfigurationException {
+        Set<String> lines = new TreeSet<>();
+        for (LoadedConfiguration.Line setting : defaults()) {
+            String allowed = allowed(setting.key());
+            lines.add(setting.key() + (allowed.contains("heap") ? "" : ": " + setting.value()));
+            if (allowed.startsWith(ENTRIES)) {
+                Stream.of(allowed.substring(ENTRIES.length()).split(", "))
+                        .forEach(key -> lines.add(setting.key() + "[]." + key));
+            }
+        }
+        return lines;
+    }
+
+    /**
+     * As {@code key=value}: the keywords and range limits that messages name and the build accepts.
+     */
+    static Set<String> acceptedValues() throws ConfigurationException {
+        Set<String> lines = new TreeSet<>();
+        for (LoadedConfiguration.Line setting : defaults()) {
+            String key = setting.key();
+            if (!refusal(key + "=word").isEmpty()) {
+                Stream.of(allowed(key).split(",? "))
+                        .map(word -> key + "=" + word)
+                        .filter(each -> !each.endsWith("=") && refusal(each).isEmpty())
+                        .forEach(lines::add);
+            }
+        }
+        return lines;
+    }
+
+    /** Why an assignment is refused as an option or as a variable; empty if it is accepted. */
+    static String refusal(String text) {
+        Assignment assignment = Assignment.set(text);
+        String variable =
+                "ROTAMQ_" + assignment.key().toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
+        try {
+            ConfigurationReader.read(
+                    null, Map.of(variable, assignment.value()), List.of(assignment));
+            return "";
+        } catch (ConfigurationException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** Each command, and each of its flags; one that takes a value ends in {@code =}. */
+    static Set<String> flags() {
+        Set<String> lines = new TreeSet<>();
+        addFlags("", lines);
+        return lines;
+    }
+
+    private static void addFlags(String command, Set<String> lines) {
+        String[] help = Cli.output((command + "--help").split(" ")).split("(?m)^Commands:", 2);
+        FLAG.matcher(help[0])
+                .results()
+                .flatMap(
+                        flag ->
+                                flag.group(1) == null
+                                        ? Stream.of(flag.group(2))
+                                        : Stream.of(
+                                                flag.group(2), flag.group(2) + " " + flag.group(1)))
+                .forEach(flag -> lines.add(command + flag));
+        if (help.length > 1) {
+            SUBCOMMAND
+                    .matcher(help[1].split("\n\n", 2)[0])
+                    .results()
+                    .forEach(name -> addFlags(command + name.group(1) + " ", lines));
+        }
+    }
+
+    private static List<LoadedConfiguration.Line> defaults() throws ConfigurationException {
+        return ConfigurationReader.read(null, Map.of(), List.of()).lines();
+    }
+
+    private static String allowed(String key) {
+        return refusal(key + "=word").replaceFirst(".*; allowed: ", "");
+    }
+}

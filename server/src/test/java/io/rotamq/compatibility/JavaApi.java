@@ -1,0 +1,157 @@
+package io.rotamq.compatibility;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.InvokeDynamicEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.constant.ClassDesc;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The classes and members that one module links to in another, one per line: {@code Class}, {@code
+ * Class member:descriptor}, or {@code Class requires methods} for a type that is implemented there.
+ */
+final class JavaApi {
+    private static final String REQUIRES = "requires";
+
+    private final Set<String> lines = new TreeSet<>();
+    private String ownPrefix = "";
+
+    private JavaApi() {}
+
+    /** Reads the constant pools of the jars in a directory, which must be on the class path. */
+    static Set<String> usedAcrossModules(Path lib) throws IOException {
+        JavaApi api = new JavaApi();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "rotamq-*.jar")) {
+            for (Path jar : jars) {
+                api.scanJar(jar);
+            }
+        }
+        return api.lines;
+    }
+
+    /** Whether code that needs this line still links and runs against the class path. */
+    static boolean holds(String line) {
+        List<String> words = List.of(line.split(" "));
+        Class<?> type = load(words.getFirst());
+        if (type == null || !Modifier.isPublic(type.getModifiers())) {
+            return false;
+        }
+        if (words.contains(REQUIRES)) {
+            return abstractMethods(type).allMatch(words::contains);
+        }
+        return words.size() == 1 || members(type).anyMatch(words.get(1)::equals);
+    }
+
+    private void scanJar(Path jar) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(jar);
+                Stream<Path> files = Files.walk(zip.getPath("/"))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                ownPrefix = "L" + file.subpath(0, 3) + "/";
+                scan(ClassFile.of().parse(file));
+            }
+        }
+    }
+
+    private void scan(ClassModel model) {
+        model.interfaces().forEach(type -> foreign(type.asSymbol()).ifPresent(this::implemented));
+        for (PoolEntry entry : model.constantPool()) {
+            switch (entry) {
+                case ClassEntry type -> foreign(type.asSymbol()).ifPresent(this::used);
+                case MemberRefEntry member ->
+                        foreign(member.owner().asSymbol())
+                                .ifPresent(
+                                        owner ->
+                                                add(
+                                                        owner,
+                                                        member.name().stringValue()
+                                                                + ":"
+                                                                + member.type().stringValue()));
+                case InvokeDynamicEntry lambda ->
+                        foreign(lambda.typeSymbol().returnType()).ifPresent(this::implemented);
+                default -> {}
+            }
+        }
+    }
+
+    /** The use of a constant is inlined and leaves only its class, so all of them count. */
+    private void used(Class<?> type) {
+        lines.add(type.getName());
+        Stream.of(type.getFields())
+                .filter(field -> Modifier.isStatic(field.getModifiers()))
+                .forEach(
+                        field ->
+                                add(
+                                        type,
+                                        field.getName()
+                                                + ":"
+                                                + field.getType().descriptorString()));
+    }
+
+    private void implemented(Class<?> type) {
+        abstractMethods(type).forEach(method -> add(type, method));
+        add(
+                type,
+                abstractMethods(type)
+                        .sorted()
+                        .collect(Collectors.joining(" ", REQUIRES + " ", "")));
+    }
+
+    private void add(Class<?> type, String member) {
+        lines.add(type.getName() + " " + member);
+    }
+
+    private Optional<Class<?>> foreign(ClassDesc type) {
+        String descriptor = type.descriptorString();
+        return descriptor.startsWith("Lio/rotamq/") && !descriptor.startsWith(ownPrefix)
+                ? Optional.of(load(type.packageName() + "." + type.displayName()))
+                : Optional.empty();
+    }
+
+    private static Class<?> load(String name) {
+        return Class.forName(JavaApi.class.getModule(), name);
+    }
+
+    private static Stream<String> abstractMethods(Class<?> type) {
+        return Stream.of(type.getMethods())
+                .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                .map(JavaApi::signature);
+    }
+
+    private static Stream<String> members(Class<?> type) {
+        return Stream.concat(
+                Stream.<Executable[]>of(
+                                type.getConstructors(),
+                                type.getMethods(),
+                                Object.class.getMethods())
+                        .flatMap(Stream::of)
+                        .map(JavaApi::signature),
+                Stream.of(type.getFields())
+                        .map(field -> field.getName() + ":" + field.getType().descriptorString()));
+    }
+
+    private static String signature(Executable member) {
+        Class<?> result = member instanceof Method method ? method.getReturnType() : void.class;
+        String name = member instanceof Method ? member.getName() : "<init>";
+        return name
+                + ":"
+                + MethodType.methodType(result, member.getParameterTypes()).descriptorString();
+    }
+}

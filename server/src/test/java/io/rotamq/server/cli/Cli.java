@@ -1,0 +1,51 @@
+package io.rotamq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.server.Broker;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+
+/** The outcome of a {@code rotamq} command that was run in this JVM. */
+public record Cli(int status, String out, String err) {
+    /** What {@code passwd} is told. */
+    public static final String PASSWORD = "sesame";
+
+    public static Cli run(String... arguments) {
+        return run(Map.of(), arguments);
+    }
+
+    public static Cli run(Map<String, String> environment, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        Surroundings surroundings =
+                new Surroundings(
+                        environment,
+                        new PrintWriter(out),
+                        new PrintWriter(err),
+                        prompt -> PASSWORD);
+        int status = new Main(Broker::start, new StopAtOnce()).run(surroundings, arguments);
+        return new Cli(status, out.toString(), err.toString());
+    }
+
+    /** The output of a command that must succeed. */
+    public static String output(String... arguments) {
+        Cli result = run(arguments);
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    static final class StopAtOnce implements StopSignal {
+        @Override
+        public void arm() {}
+
+        @Override
+        public void await() {}
+
+        @Override
+        public void exit(int status) {
+            throw new AssertionError("a command returns its status");
+        }
+    }
+}

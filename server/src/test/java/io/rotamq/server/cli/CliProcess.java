@@ -1,0 +1,131 @@
+package io.rotamq.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A {@code rotamq} command in a process of its own, with a working directory and a captured log.
+ */
+public final class CliProcess implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final List<String> START_ON_FREE_PORTS =
+            List.of(
+                    "start",
+                    "--set=mqtt.port=0",
+                    "--set=tls.port=0",
+                    "--set=admin.port=0",
+                    "--set=websocket.port=0",
+                    "--set=storage.reserve=0",
+                    "--set=node.shards=2");
+
+    private final Process process;
+    private final Path log;
+    private final List<RawClient> clients = new ArrayList<>();
+    private String readyLine;
+
+    /**
+     * Starts the command.
+     *
+     * @param wrapper a program that executes it, such as {@code nohup}; may be empty
+     */
+    public CliProcess(Path directory, List<String> wrapper, List<String> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
+        command.add(ProcessHandle.current().info().command().orElseThrow());
+        command.addAll(
+                List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Xmx256m",
+                        "--enable-native-access=ALL-UNNAMED"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(arguments);
+        log = Files.createTempFile(directory, "stderr", ".txt");
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("ROTAMQ_"));
+        process = builder.redirectError(log.toFile()).start();
+    }
+
+    /** Starts a broker on free ports; {@link #port} waits until it is ready. */
+    public static CliProcess broker(Path directory, List<String> wrapper, String... options)
+            throws IOException {
+        return new CliProcess(
+                directory,
+                wrapper,
+                Stream.concat(START_ON_FREE_PORTS.stream(), Stream.of(options)).toList());
+    }
+
+    public int port(String listener) throws IOException {
+        if (readyLine == null) {
+            readyLine = String.valueOf(process.inputReader(UTF_8).readLine());
+        }
+        Matcher address = Pattern.compile(listener + " 127\\.0\\.0\\.1:(\\d+)").matcher(readyLine);
+        assertThat(address.find()).as(log()).isTrue();
+        return Integer.parseInt(address.group(1));
+    }
+
+    public String adminUrl() throws IOException {
+        return "http://127.0.0.1:" + port("admin");
+    }
+
+    /** A connection that is closed with the process. */
+    public RawClient open() throws IOException {
+        clients.add(RawClient.connect(port("mqtt")));
+        return clients.getLast();
+    }
+
+    public RawClient client(ConnectPacket connect) throws IOException {
+        RawClient client = open();
+        client.connect(connect);
+        return client;
+    }
+
+    /** Standard error so far. */
+    public String log() throws IOException {
+        return new String(Files.readAllBytes(log), UTF_8);
+    }
+
+    /** Sends SIGHUP, waits for a text in the log and returns what was logged meanwhile. */
+    public String hangUp(String expected) throws IOException, InterruptedException {
+        int start = log().length();
+        assertThat(
+                        new ProcessBuilder("kill", "-HUP", Long.toString(process.pid()))
+                                .start()
+                                .waitFor())
+                .isZero();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(log().substring(start)).contains(expected));
+        return log().substring(start);
+    }
+
+    public int exitStatus() throws InterruptedException {
+        assertThat(process.waitFor(TIMEOUT)).as("the process has ended").isTrue();
+        return process.exitValue();
+    }
+
+    /** Sends SIGTERM and returns the exit status. */
+    public int stop() throws InterruptedException {
+        process.destroy();
+        return exitStatus();
+    }
+
+    /** Sends SIGKILL while the clients are still connected. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+        clients.forEach(RawClient::close);
+    }
+}
