@@ -13,6 +13,8 @@ import java.util.Locale;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +28,9 @@ final class Json {
             JsonMapper.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(
+                            JsonReadFeature.ALLOW_TRAILING_COMMA,
+                            JsonReadFeature.ALLOW_JAVA_COMMENTS)
                     .build();
 
     private Json() {}
@@ -89,8 +94,17 @@ final class Json {
             }
             return node;
         } catch (JacksonException e) {
-            throw new BadRequest("the body is not valid JSON: " + e.getOriginalMessage());
+            throw new BadRequest("the body is not valid JSON: " + problem(e));
         }
+    }
+
+    /** With its position, and without Jackson's advice to programmers. */
+    private static String problem(JacksonException e) {
+        String problem = e.getOriginalMessage().replaceFirst(": enable `.*|, from `[^`]*`", "");
+        TokenStreamLocation at = e.getLocation();
+        return at == null || at.getLineNr() < 1
+                ? problem
+                : problem + " at line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 
     private static byte[] body(ServerRequest request, long largest) throws BadRequest, IOException {

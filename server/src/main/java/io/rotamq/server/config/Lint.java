@@ -3,6 +3,7 @@ package io.rotamq.server.config;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -61,6 +62,12 @@ final class Lint {
                 };
         if (!Tokens.unquote(kept).equals(kept)) {
             scope.warn(setting, "the spaces or quotes around the value are taken as part of it");
+        }
+        if (!(scope.get(setting) instanceof Path)
+                && !Normalizer.isNormalized(kept, Normalizer.Form.NFC)) {
+            scope.warn(
+                    setting,
+                    "has decomposed accents, which do not match the same text in Unicode NFC");
         }
     }
 

@@ -221,11 +221,9 @@ class PublishOverHttpTest {
 
     @Test
     void theAnswerWaitsAsLongAsPubackWould() {
-        ConnectPacket lasting = ConnectPacket.v5("worker").lasting(3_600);
-        try (RawClient member = broker.client(lasting)) {
-            member.subscribe("$share/g/t", 1);
-        }
-        await().atMost(PATIENCE).until(() -> admin.group("g", "t").contains("\"connected\":false"));
+        RawClient member =
+                broker.client(ConnectPacket.v5("worker").with(Property.RECEIVE_MAXIMUM, 1));
+        member.subscribe("$share/g/t", 1);
         String json = "{\"topic\":\"t\",\"payload\":\"m\"}";
         List<CompletableFuture<Admin.Answer>> answers = new ArrayList<>();
         while (!withholds()) {
@@ -236,7 +234,7 @@ class PublishOverHttpTest {
             await().atMost(PATIENCE).until(() -> next.isDone() || withholds());
         }
         assertThat(answers.getLast()).isNotDone();
-        try (RawClient member = broker.client(lasting)) {
+        try (member) {
             for (CompletableFuture<Admin.Answer> each : answers) {
                 member.receive();
                 assertThat(each).succeedsWithin(PATIENCE).matches(a -> a.status() == 200);

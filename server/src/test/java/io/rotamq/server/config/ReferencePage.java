@@ -12,8 +12,7 @@ final class ReferencePage {
                  mvn -pl server -am test -Dtest=ReferencePageTest -Dsurefire.failIfNoSpecifiedTests=false -Dreference.write
                  from the root of the source. -->
 
-            RotaMQ runs without any configuration. What is to be different is set in a file, in the environment or on the
-            command line; of these the later ones win.
+            RotaMQ runs without any configuration. Settings come from three places; the later ones win.
 
             | place | form |
             |---|---|
@@ -21,17 +20,38 @@ final class ReferencePage {
             | environment | `ROTAMQ_MQTT_PORT=1884`: upper case, dots and dashes become underscores |
             | command line | `--set mqtt.port=1884`; `--data DIR` for `node.data` |
 
-            `rotamq config check FILE` says whether a file is right. `rotamq config show`, with the options of `start`, shows every
-            value and where it came from. A mistake stops the start with exit status 2 and one message that names the place, the key,
-            the value and what is allowed.
+            `rotamq config check FILE` validates a file. `rotamq config show`, with the options of `start`, shows every value and its
+            origin. An error gives exit status 2 and one message with the place, the key, the value and what is allowed. A valid value
+            that probably means something else, such as a limit of 0 or a path with `~`, gets a warning.
 
-            Durations are written `500ms`, `30s`, `5m`, `2h`, `7d`; a plain number counts seconds. Sizes are written `64KiB`, `1MiB`,
-            `2GiB`; a plain number counts bytes. Relative paths count from the directory of the file in which they stand; those from the
-            environment and the command line from the working directory. Lists of words are written as in YAML, or with commas.
+            ## Syntax
 
-            Environment variables that begin with `ROTAMQ_` and set nothing are refused, so that a misspelt one does not go unnoticed.
-            Exempt are `ROTAMQ_HOME`, `ROTAMQ_JAVA_HOME` and `ROTAMQ_JAVA_OPTS`, which belong to the launcher, and those that
-            Kubernetes sets for a Service named `rotamq`.
+            | type | forms |
+            |---|---|
+            | keys, keywords | case, `-` and `_` make no difference: `round_robin`, `Round-Robin` |
+            | booleans | `true`, `yes`, `on`, `1`; `false`, `no`, `off`, `0` |
+            | counts | `10000`, `10_000`, `10,000`, `1e4`; `10.000` is refused as ambiguous |
+            | sizes | `512` (bytes), `64KiB`, `1.5MiB`, `10MB`, `1G`; every unit is a power of 1024 |
+            | durations | `30` (seconds), `500ms`, `5 min`, `1h30m`, `1.5h`, `7d`, `2w`, `PT30S` |
+            | lists of words | a YAML list, or separated by commas |
+            | paths | relative to the file that names them, otherwise to the working directory; `~` and `$VAR` are not expanded |
+
+            Names, topics, patterns and passwords are taken literally. The file is UTF-8, or UTF-16 with a byte order mark. It may use
+            anchors and merge keys (`<<: *a`); top-level keys that begin with `x-` are ignored, so they can hold anchors. Its limits
+            are 4 MiB (8 MiB with aliases expanded), 32 levels of nesting and 64 characters for a number.
+
+            EMQX's `mqtt.shared_subscription`, `mqtt.shared_subscription_strategy` and `mqtt.shared_subscription_initial_sticky_pick`
+            are aliases of `sharing.enabled`, `sharing.default-strategy` and `sharing.initial-pick`.
+
+            An unknown variable that begins with `ROTAMQ_` is an error. Exempt are the launcher's `ROTAMQ_HOME`, `ROTAMQ_JAVA_HOME` and
+            `ROTAMQ_JAVA_OPTS`, and the variables that Kubernetes sets for any Service.
+
+            ## Reloading
+
+            SIGHUP makes a node read its file again and apply `security.*`, `log.level` and `sharing.*` except `sharing.enabled`. It also
+            reads the users file and the certificates again. If any of these files is bad, nothing changes and the log says why.
+            Rules set with `rotamq groups set` stay in force. Any other changed setting, including a certificate's path, gets a warning
+            and takes effect at the next restart.
             """;
 
     private ReferencePage() {}
