@@ -82,6 +82,7 @@ public final class Main implements Callable<Integer> {
         commandLine.addSubcommand(ConfigCommand.commandLine(surroundings));
         commandLine.addSubcommand(new PasswdCommand(surroundings));
         commandLine.addSubcommand(GroupsCommand.commandLine(surroundings));
+        commandLine.addSubcommand(StreamsCommand.commandLine(surroundings));
         commandLine.addSubcommand(ClusterCommand.commandLine(surroundings));
         commandLine.addSubcommand(new BackupCommand(surroundings));
         commandLine.addSubcommand(new RestoreCommand(surroundings));

@@ -1,0 +1,254 @@
+package io.rotamq.server.cli;
+
+import io.rotamq.core.stream.model.Position;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** The subcommands of {@code rotamq streams} that concern one durable subscription. */
+final class StreamSubscriptionCommands {
+    private StreamSubscriptionCommands() {}
+
+    static List<Object> all(Surroundings surroundings) {
+        return List.of(
+                new Create(surroundings),
+                new Update(surroundings),
+                new Delete(surroundings),
+                new Seek(surroundings),
+                new Pause(surroundings),
+                new Resume(surroundings),
+                new SendBack(surroundings));
+    }
+
+    /** Names a subscription, and prints its state afterwards. */
+    abstract static class OfSubscription extends StreamsCommand.OfStream {
+        @Parameters(index = "1", paramLabel = "SHARE", description = "The share name.")
+        String share = "";
+
+        @Option(
+                names = "--filter",
+                paramLabel = "FILTER",
+                description = "The subscription's topic filter; needed only if there is a choice.")
+        @Nullable String filter;
+
+        OfSubscription(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        String path(String action) throws AdminClient.Failed {
+            return streamPath()
+                    + "/subscriptions"
+                    + segment("SHARE", share)
+                    + action
+                    + (filter == null ? "" : "?filter=" + StreamsCommand.encoded(filter));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            say(StreamTables.summary(answer));
+        }
+    }
+
+    /** With the options that can be changed later. */
+    abstract static class Declaring extends OfSubscription {
+        @Option(
+                names = "--type",
+                paramLabel = "TYPE",
+                description = "shared (default), key_shared, failover or exclusive.")
+        private @Nullable String type;
+
+        @Option(
+                names = "--ack-timeout",
+                paramLabel = "TIME",
+                description = "Redeliver what is not answered in time; 0 (default) for never.")
+        private @Nullable String ackTimeout;
+
+        @Option(
+                names = "--max-attempts",
+                paramLabel = "N",
+                description = "Give a message up after so many failures; 0 (default) for never.")
+        private @Nullable String maxAttempts;
+
+        @Option(
+                names = "--retry-delay",
+                paramLabel = "TIME",
+                description = "The first back-off (default: 100ms).")
+        private @Nullable String retryDelay;
+
+        @Option(
+                names = "--max-retry-delay",
+                paramLabel = "TIME",
+                description = "The longest back-off (default: 1m).")
+        private @Nullable String maxRetryDelay;
+
+        @Option(
+                names = "--on-reject",
+                paramLabel = "ACTION",
+                description = "discard (default), redeliver or dead_letter.")
+        private @Nullable String onReject;
+
+        @Option(
+                names = "--dead-letter-topic",
+                paramLabel = "TOPIC",
+                description = "Where messages go that are given up.")
+        private @Nullable String deadLetterTopic;
+
+        @Option(
+                names = "--unmatched-keys",
+                paramLabel = "ACTION",
+                description = "skip (default) or hold keys that no consumer's filter matches.")
+        private @Nullable String unmatchedKeys;
+
+        Declaring(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        Map<String, Object> options() {
+            put("type", type);
+            put("ack-timeout", ackTimeout);
+            put("max-attempts", maxAttempts);
+            put("retry-delay", retryDelay);
+            put("max-retry-delay", maxRetryDelay);
+            put("on-reject", onReject);
+            put("dead-letter-topic", deadLetterTopic);
+            put("unmatched-keys", unmatchedKeys);
+            return request;
+        }
+    }
+
+    @Command(name = "subscribe", description = "Creates a durable subscription.")
+    static final class Create extends Declaring {
+        @Option(
+                names = "--start",
+                paramLabel = "POSITION",
+                description = "earliest (default), latest, an offset or a time.")
+        private @Nullable String start;
+
+        Create(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            put("share", share);
+            put("filter", filter);
+            put("start", start);
+            print(broker.post(streamPath() + "/subscriptions", options()));
+        }
+    }
+
+    @Command(
+            name = "update-subscription",
+            description = "Changes the given options of a subscription.")
+    static final class Update extends Declaring {
+        Update(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            print(broker.patch(path(""), options()));
+        }
+    }
+
+    @Command(
+            name = "unsubscribe",
+            description = "Deletes a subscription; its consumers become an ordinary share group.")
+    static final class Delete extends OfSubscription {
+        Delete(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            print(broker.delete(path(""), Map.of()));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            say("Deleted subscription " + answer.path("deleted").asString() + ".");
+        }
+    }
+
+    @Command(name = "seek", description = "Moves a subscription, to replay or to skip messages.")
+    static final class Seek extends OfSubscription {
+        @Parameters(index = "2", paramLabel = "POSITION", description = Position.ALLOWED + ".")
+        private String position = "";
+
+        @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
+        private @Nullable String partition;
+
+        Seek(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            put("to", position);
+            put("partition", partition);
+            print(broker.post(path("/seek"), request));
+        }
+    }
+
+    @Command(name = "pause", description = "Stops the deliveries of a subscription.")
+    static final class Pause extends OfSubscription {
+        Pause(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            print(broker.post(path("/pause"), request));
+        }
+    }
+
+    @Command(name = "resume", description = "Lets a paused subscription deliver again.")
+    static final class Resume extends OfSubscription {
+        Resume(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            print(broker.post(path("/resume"), request));
+        }
+    }
+
+    @Command(name = "redrive", description = "Sends the dead letters of a subscription back to it.")
+    static final class SendBack extends OfSubscription {
+        private long sent;
+        private long left = Long.MAX_VALUE;
+
+        SendBack(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        /**
+         * Examines no more letters than there were at the start, though some may fail again
+         * meanwhile.
+         */
+        @Override
+        void ask(AdminClient broker) throws AdminClient.Failed {
+            while (left > 0) {
+                JsonNode answer = broker.post(path("/redrive"), request);
+                long examined = answer.path("examined").asLong();
+                sent += answer.path("sent").asLong();
+                left = Math.min(left - examined, answer.path("remaining").asLong());
+                put("limit", Math.min(left, examined));
+                print(answer);
+            }
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            say(
+                    "Dead letters sent back: "
+                            + sent
+                            + (left > 0 ? " (" + left + " left to examine)" : ""));
+        }
+    }
+}

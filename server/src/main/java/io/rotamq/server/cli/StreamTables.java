@@ -1,0 +1,155 @@
+package io.rotamq.server.cli;
+
+import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Prints the admin API's answers about streams for people. */
+final class StreamTables {
+    private StreamTables() {}
+
+    static void list(JsonNode streams, PrintWriter out) {
+        if (streams.isEmpty()) {
+            out.println("There are no streams.");
+            return;
+        }
+        Table table =
+                new Table(
+                        "STREAM",
+                        "TOPICS",
+                        "PARTITIONS",
+                        "MESSAGES",
+                        "BYTES",
+                        "SUBSCRIPTIONS",
+                        "MAX LAG");
+        for (JsonNode stream : streams) {
+            JsonNode subscriptions = stream.path("subscriptions");
+            table.add(
+                    text(stream, "name"),
+                    text(stream, "topics"),
+                    text(stream, "partitions"),
+                    text(stream, "messages"),
+                    text(stream, "bytes"),
+                    subscriptions.size(),
+                    subscriptions
+                            .valueStream()
+                            .mapToLong(each -> each.path("lag").asLong())
+                            .max()
+                            .orElse(0));
+        }
+        table.print(out);
+    }
+
+    static void stream(JsonNode stream, PrintWriter out) {
+        out.println(
+                Table.harmless(
+                        "Stream "
+                                + text(stream, "name")
+                                + ": "
+                                + pairs(
+                                        stream,
+                                        "topics",
+                                        "key",
+                                        "messages",
+                                        "client-subscriptions")));
+        out.println("Retention: " + text(stream, "retention"));
+        Table offsets = new Table("PARTITION", "START", "END", "BYTES");
+        stream.path("offsets")
+                .forEach(each -> offsets.add(cells(each, "partition", "start", "end", "bytes")));
+        offsets.print(out);
+        stream.path("subscriptions").forEach(each -> subscription(each, out));
+    }
+
+    static String summary(JsonNode subscription) {
+        return "$share/%s/%s: %s%s, lag %s"
+                .formatted(
+                        text(subscription, "share"),
+                        text(subscription, "filter"),
+                        text(subscription, "type"),
+                        subscription.path("paused").asBoolean() ? ", paused" : "",
+                        text(subscription, "lag"));
+    }
+
+    static String message(JsonNode message) {
+        String payload =
+                message.has("payload")
+                        ? message.path("payload").asString()
+                        : "base64:" + text(message, "payload-base64");
+        return "%s %s %s %s ".formatted(cells(message, "partition", "offset", "time", "topic"))
+                + payload;
+    }
+
+    private static void subscription(JsonNode subscription, PrintWriter out) {
+        out.println();
+        out.println(
+                Table.harmless(
+                        summary(subscription)
+                                + ", "
+                                + pairs(subscription, "blocked-keys", "consumers")));
+        out.println(
+                Table.harmless(
+                        "Options: "
+                                + pairs(
+                                        subscription,
+                                        "ack-timeout",
+                                        "max-attempts",
+                                        "retry-delay",
+                                        "max-retry-delay",
+                                        "on-reject",
+                                        "dead-letter-topic",
+                                        "unmatched-keys")));
+        out.println("Counts: " + text(subscription, "counts"));
+        Table cursors =
+                new Table("PARTITION", "POSITION", "LAG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
+        Table blocked = new Table("BLOCKED KEY", "PARTITION", "OFFSET", "QUEUED", "REASON");
+        for (JsonNode cursor : subscription.path("cursors")) {
+            cursors.add(
+                    cells(
+                            cursor,
+                            "partition",
+                            "position",
+                            "lag",
+                            "in-flight",
+                            "oldest-unacknowledged-seconds",
+                            "active-consumer"));
+            cursor.path("blocked")
+                    .forEach(
+                            key ->
+                                    blocked.add(
+                                            text(key, "key"),
+                                            text(cursor, "partition"),
+                                            text(key, "offset"),
+                                            text(key, "queued"),
+                                            text(key, "reason")));
+        }
+        cursors.print(out);
+        if (subscription.path("blocked-keys").asInt() > 0) {
+            blocked.print(out);
+        }
+    }
+
+    private static Object[] cells(JsonNode node, String... fields) {
+        return Arrays.stream(fields).map(field -> text(node, field)).toArray();
+    }
+
+    private static String pairs(JsonNode node, String... fields) {
+        return Arrays.stream(fields)
+                .map(field -> field + " " + text(node, field))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String text(JsonNode node, String field) {
+        JsonNode value = node.path(field);
+        if (value.isObject()) {
+            return pairs(value, value.propertyNames().toArray(String[]::new));
+        }
+        String text =
+                value.isArray()
+                        ? value.valueStream()
+                                .map(JsonNode::asString)
+                                .collect(Collectors.joining(" "))
+                        : value.asString("");
+        return text.isEmpty() ? "-" : text;
+    }
+}
