@@ -24,6 +24,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.publish.Admission;
+import io.rotamq.core.publish.DeadLetterPublisher;
 import io.rotamq.core.publish.FanOut;
 import io.rotamq.core.publish.MatchCache;
 import io.rotamq.core.publish.MessageSequence;
@@ -33,6 +34,7 @@ import io.rotamq.core.publish.SessionlessPublish;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedWriter;
+import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.session.PlainRoutes;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.session.Session;
@@ -70,6 +72,7 @@ public final class Shard {
     private final MessageSequence sequence;
     private final RetainedWriter retained;
     private final PublishPipeline pipeline;
+    private final DeadLetterSink deadLetters;
     private final SessionLifecycle lifecycle;
     private final Connections connections;
 
@@ -99,6 +102,7 @@ public final class Shard {
                 new RetainedWriter(
                         loop, node.retainedStore(), cluster == null ? null : cluster.retained());
         this.pipeline = newPipeline(dispatcher);
+        this.deadLetters = new DeadLetterPublisher(pipeline, meter);
         this.lifecycle =
                 new SessionLifecycle(
                         loop,
@@ -207,6 +211,7 @@ public final class Shard {
     public void disconnectAll() {
         node.routes().failures().stop();
         connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
+        groups.endRetryDelays();
     }
 
     /**
@@ -286,6 +291,10 @@ public final class Shard {
 
     PublishPipeline pipeline() {
         return pipeline;
+    }
+
+    DeadLetterSink deadLetters() {
+        return deadLetters;
     }
 
     GroupOwner groupOwner() {

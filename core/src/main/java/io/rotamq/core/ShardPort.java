@@ -13,6 +13,7 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.publish.PublishPort;
+import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Brake;
@@ -379,5 +380,15 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         if (client != null) {
             client.disconnect(code, reason);
         }
+    }
+
+    @Override
+    public boolean lacksMemory(int target, TopicName topic) {
+        return node.shard(target).plain().lacksMemory(topic);
+    }
+
+    @Override
+    public DeadLetterSink deadLetters() {
+        return shard.deadLetters();
     }
 }

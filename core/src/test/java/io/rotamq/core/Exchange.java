@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.share.Group;
 import org.jspecify.annotations.Nullable;
 
 /** A delivery of QoS 1 or 2 to a session, from its first PUBLISH to its last acknowledgement. */
@@ -30,6 +31,9 @@ final class Exchange {
     /** How often the session had lost a connection when PUBLISH was sent last. */
     int losses;
 
+    /** Whether back-off may have taken it from its session, even at a takeover or under keep. */
+    boolean mayBeWithdrawn;
+
     Exchange(
             Obligation obligation,
             ModelSession session,
@@ -44,6 +48,24 @@ final class Exchange {
         this.losses = session.losses;
     }
 
+    /** A connection ends with these deliveries unfinished. */
+    static void interrupted(ModelSession session, Link link) {
+        for (Exchange failed : session.exchanges.values()) {
+            Group group = failed.obligation.group;
+            if (group != null
+                    && failed.link == link
+                    && group.settings().retry().delayAfter(++failed.obligation.interruptions) > 0) {
+                session.exchanges.values().stream()
+                        .filter(
+                                other ->
+                                        other == failed
+                                                || (other.obligation.group == group
+                                                        && group.hasSuccession()))
+                        .forEach(other -> other.mayBeWithdrawn = true);
+            }
+        }
+    }
+
     /** Whether it came to its end, or ended with its session. */
     boolean isDone() {
         return completed || (qos == 2 && session.hasEnded());
@@ -51,7 +73,7 @@ final class Exchange {
 
     /** Whether the group may have given the message to somebody else. */
     boolean mayHaveMoved() {
-        return qos == 1 && (session.hasEnded() || session.losses > losses);
+        return qos == 1 && (session.hasEnded() || session.losses > losses || mayBeWithdrawn);
     }
 
     @Override

@@ -34,6 +34,10 @@ final class Holdups {
     private void note(Group group, ModelSession idle) {
         Regime regime = simulation.regimes.of(group);
         int changed = simulation.affinity.changed(group);
+        if (group.snapshot().waiting().retrying() > 0 && group.hasAffinity()) {
+            // Messages wait for the delayed retry, not for the idle client.
+            return;
+        }
         if (!simulation.keys.open(group).stream().allMatch(o -> simulation.fitsAll(o.message))) {
             // What is too large for all others waits, and may be first in line.
             return;

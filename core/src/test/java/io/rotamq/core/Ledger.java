@@ -330,6 +330,7 @@ final class Ledger {
         simulation.check(before.mayHaveMoved(), "its holder did not lose it: %s", before);
         simulation.check(
                 before.session.hasEnded()
+                        || before.mayBeWithdrawn
                         || simulation.regimes.of(obligation.group).skippedSince(before.step)
                         || simulation.regimes.of(obligation.group).wasKeyedSince(before.step)
                         || !before.session.core.isPersistent(),

@@ -224,8 +224,8 @@ final class Network {
         if (!repeat && (rejected || link.exhausted)) {
             simulation.ledger.exhausted += rejected ? 0 : 1;
             simulation.ledger.refused(message);
-            if (link.connect.version().isV5()) {
-                // Its PUBREC tells, but may be lost: then the same exchange begins again.
+            if (link.connect.version().isV5() || link.closed) {
+                // The client is told, or disconnected: the same exchange may begin again.
                 session.inbound.remove(id);
                 message.accepted = 0;
             }

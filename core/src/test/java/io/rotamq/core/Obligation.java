@@ -34,6 +34,9 @@ final class Obligation {
 
     boolean sent;
 
+    /** How many connections ended while it was in flight. */
+    int interruptions;
+
     /** A retained message, which does not stand for the copy of the publish itself. */
     boolean replayed;
 

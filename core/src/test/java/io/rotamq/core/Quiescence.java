@@ -96,6 +96,9 @@ final class Quiescence {
         boolean waiting = false;
         for (int i = 0; i < node().shards(); i++) {
             waiting |= node().shard(i).slowedClients() > 0;
+            waiting |=
+                    node().shard(i).groupOwner().waiting().stream()
+                            .anyMatch(group -> group.snapshot().waiting().retrying() > 0);
         }
         for (Link link : simulation.links) {
             waiting |= !link.reading && !link.closed && !link.cut;

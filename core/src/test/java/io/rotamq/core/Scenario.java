@@ -8,6 +8,7 @@ import io.rotamq.core.port.GroupSettings.InitialPick;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings;
 import java.util.ArrayList;
@@ -52,9 +53,12 @@ record Scenario(
         int slowDisk) {
     private static final int KINDS = 4;
 
+    /** Delays from the second failure on, and never gives up. */
+    private static final RetryPolicy BACK_OFF = new RetryPolicy(0, 1_000_000, 2_000, null);
+
     private static final List<StrategyName> STRATEGIES = List.of(StrategyName.values());
 
-    static Scenario of(SplittableRandom random) {
+    static Scenario of(SplittableRandom random, boolean backOff) {
         int shards = 1 + random.nextInt(4);
         boolean roomy = random.nextInt(4) == 0;
         CoreSettings.Protocol p = CoreSettings.Protocol.DEFAULTS;
@@ -96,7 +100,7 @@ record Scenario(
                         1 << 28);
         List<GroupSettings> kinds = new ArrayList<>();
         for (int i = 0; i < KINDS; i++) {
-            kinds.add(group(random, roomy));
+            kinds.add(group(random, roomy).withRetry(backOff ? BACK_OFF : RetryPolicy.IMMEDIATE));
         }
         SharingSettings sharing = new SharingSettings(true, Regimes.rules(kinds));
         return new Scenario(
@@ -154,6 +158,10 @@ record Scenario(
 
     /** What an operator may make of a group's settings. */
     GroupSettings changed(GroupSettings before, SplittableRandom random) {
+        return changedOptions(before, random).withRetry(before.retry());
+    }
+
+    private static GroupSettings changedOptions(GroupSettings before, SplittableRandom random) {
         GroupSettings other = group(random, random.nextInt(4) == 0);
         return switch (random.nextInt(4)) {
             case 0 -> other;

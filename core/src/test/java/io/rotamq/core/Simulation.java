@@ -95,7 +95,7 @@ final class Simulation {
         this.seed = seed;
         this.log = log;
         this.random = new SplittableRandom(seed);
-        this.scenario = Scenario.of(random);
+        this.scenario = Scenario.of(random, seed < 0);
         this.regimes = new Regimes(this);
         this.ledger = new Ledger(this);
         this.orders = new Orders(this);
@@ -277,6 +277,9 @@ final class Simulation {
         wills.lost(link);
         ModelSession session = link.session;
         orders.disturbed(session);
+        if (session != null) {
+            Exchange.interrupted(session, link);
+        }
         if (session != null && !takenOver) {
             session.losses++;
         }

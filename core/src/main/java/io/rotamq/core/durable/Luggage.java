@@ -37,6 +37,9 @@ public record Luggage(
     private static final String SEEN = "seen";
     private static final String HORIZON = "horizon";
 
+    /** An item of its own: older nodes skip it, but would reject a newer session record. */
+    private static final String USER = "user";
+
     /** How many items there are besides this one. */
     private static final String COUNT = "count";
 
@@ -74,7 +77,7 @@ public record Luggage(
     /** The records, as they are sent. */
     public List<Item> items() {
         Batch batch = new Batch();
-        session.put(batch);
+        session.withUsername(null).put(batch);
         subscriptions.forEach(record -> record.put(batch));
         inbound.forEach(record -> record.put(batch));
         messages.forEach(record -> record.put(batch));
@@ -83,6 +86,10 @@ public record Luggage(
         batch.forEach(new Unwrapping(items));
         items.add(numbers(SEEN, past.seen()));
         items.add(numbers(HORIZON, past.horizon()));
+        String username = session.username();
+        if (username != null) {
+            items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
+        }
         items.add(new Item(COUNT, new byte[0], bytes(items.size())));
         return items;
     }
@@ -149,6 +156,7 @@ public record Luggage(
                         new Past(new ArrayList<>(), new ArrayList<>()));
         Set<String> seen = new HashSet<>();
         long expected = -1;
+        String username = null;
         for (Item item : items) {
             // What was sent again because nobody answered is there twice.
             if (!seen.add(item.kind() + new String(item.key(), StandardCharsets.ISO_8859_1))) {
@@ -163,6 +171,7 @@ public record Luggage(
                 case "inbound" -> luggage.inbound.add(InboundRecord.read(key, value));
                 case "message" -> luggage.messages.add(MessageRecord.read(key, value));
                 case "delivery" -> luggage.deliveries.add(DeliveryRecord.read(key, value));
+                case USER -> username = new String(value, StandardCharsets.UTF_8);
                 case COUNT -> expected = number(value);
                 case SEEN -> readNumbers(value, luggage.past.seen());
                 case HORIZON -> readNumbers(value, luggage.past.horizon());
@@ -180,7 +189,7 @@ public record Luggage(
         luggage.messages.sort(Comparator.comparingLong(record -> record.content().arrival()));
         luggage.deliveries.sort(Comparator.comparingLong(DeliveryRecord::sequence));
         return new Luggage(
-                sessions.getFirst(),
+                sessions.getFirst().withUsername(username),
                 luggage.subscriptions,
                 luggage.inbound,
                 luggage.messages,

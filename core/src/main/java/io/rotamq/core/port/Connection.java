@@ -32,6 +32,25 @@ public interface Connection {
      */
     boolean fits(Publish publish, long messageExpiry, int[] subscriptionIds);
 
+    /** The same for a delivery at that QoS: at QoS 0 the packet has no identifier. */
+    default boolean fits(Publish publish, int qos, long messageExpiry, int[] subscriptionIds) {
+        boolean fits = fits(publish, messageExpiry, subscriptionIds);
+        if (fits || qos > 0 || publish.qos() == 0) {
+            return fits;
+        }
+        Publish downgraded =
+                new Publish(
+                        publish.topic(),
+                        publish.payload(),
+                        0,
+                        false,
+                        false,
+                        0,
+                        messageExpiry,
+                        publish.properties());
+        return fits(downgraded, messageExpiry, subscriptionIds);
+    }
+
     /**
      * Encodes a PUBLISH; flushed once per loop turn.
      *
@@ -49,6 +68,11 @@ public interface Connection {
 
     /** False while the outbound buffer is above its bound. */
     boolean isWritable();
+
+    /** Asked while it is not writable: whether a QoS 0 message may be buffered all the same. */
+    default boolean absorbsBurst() {
+        return false;
+    }
 
     /** Back-pressure: stops or resumes reading from the peer. */
     void setReading(boolean reading);

@@ -52,6 +52,11 @@ public final class MemoryBudget {
         return used.get() > limit + limit / 2;
     }
 
+    /** Whether holding more would endanger the heap. */
+    public boolean isCritical() {
+        return used.get() - limit > limit - limit / 4;
+    }
+
     /** Whether more than half is used. Below that nobody is near its {@link #quota}. */
     public boolean isUnderPressure() {
         return used.get() > limit / 2;

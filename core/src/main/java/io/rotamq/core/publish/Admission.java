@@ -8,6 +8,7 @@ import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses a publish that backlogs, memory or disk have no room for. Owned by one shard. */
@@ -36,7 +37,7 @@ public final class Admission {
         if (message.qos() == 0) {
             return null;
         }
-        if (isExhausted(match, message.qos())) {
+        if (isExhausted(match, message.topic())) {
             for (Group group : match.groups()) {
                 group.countRefusal(DropReason.MEMORY);
             }
@@ -48,20 +49,22 @@ public final class Admission {
         return null;
     }
 
-    /**
-     * A message that no group has to queue still passes, so full memory does not stop everybody.
-     */
-    boolean isExhausted(Routes.Match match, int qos) {
-        return memory.isExhausted() && (memory.isOverdrawn() || wouldQueue(match, qos));
-    }
-
-    private static boolean wouldQueue(Routes.Match match, int qos) {
+    /** Only a subscriber that could not queue the message refuses it; other topics go on. */
+    boolean isExhausted(Routes.Match match, TopicName topic) {
+        if (!memory.isUnderPressure()) {
+            return false;
+        }
         for (Group group : match.groups()) {
-            if (group.waits(qos)) {
+            if (dispatcher.lacksMemory(group)) {
                 return true;
             }
         }
-        return false;
+        for (long rest = match.shards(); rest != 0; rest &= rest - 1) {
+            if (shards.lacksMemory(Long.numberOfTrailingZeros(rest), topic)) {
+                return true;
+            }
+        }
+        return memory.isOverdrawn();
     }
 
     /** Exact but slow, so only asked when the store has no room. */

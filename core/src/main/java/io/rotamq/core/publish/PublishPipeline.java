@@ -46,7 +46,16 @@ public final class PublishPipeline {
      */
     public PublishResult publish(Publish publish, Publisher publisher, boolean storesPacketId) {
         // Match first: admission depends on who would have to queue the message.
-        Routes.Match match = matches.match(publish.topic());
+        return publish(matches.match(publish.topic()), publish, publisher, storesPacketId);
+    }
+
+    /** The same for a dead letter, which must not return to the group that gave it up. */
+    PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
+        return publish(matches.match(publish.topic()).without(group), publish, publisher, false);
+    }
+
+    private PublishResult publish(
+            Routes.Match match, Publish publish, Publisher publisher, boolean storesPacketId) {
         Message message = sequence.next(publish, publisher, loop.now());
 
         // Admit: a refused message has no effect.
@@ -110,6 +119,6 @@ public final class PublishPipeline {
 
     /** Whether a publish to the topic would be refused for lack of memory. */
     public boolean isExhausted(TopicName topic, int qos) {
-        return admission.isExhausted(matches.match(topic), qos);
+        return qos > 0 && admission.isExhausted(matches.match(topic), topic);
     }
 }

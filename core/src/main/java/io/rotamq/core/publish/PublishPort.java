@@ -12,6 +12,11 @@ public interface PublishPort {
     /** Whether a persistent session on that shard has a plain subscription to the topic. */
     boolean hasPersistentSubscriber(int shard, TopicName topic);
 
+    /** Whether a plain subscriber on that shard has no memory to queue a message for the topic. */
+    default boolean lacksMemory(int shard, TopicName topic) {
+        return false;
+    }
+
     /** Posts a message to the plain subscribers of a shard. */
     void post(int shard, Message message);
 

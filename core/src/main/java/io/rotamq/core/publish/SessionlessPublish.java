@@ -1,7 +1,9 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.Brake;
@@ -10,6 +12,8 @@ import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.TopicName;
+import org.jspecify.annotations.Nullable;
 
 /** One publish without an MQTT session, until it is answered. Owned by its shard. */
 public final class SessionlessPublish implements ThrottledPublishers.Throttled {
@@ -21,6 +25,8 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private final Callback callback;
     private final AckQueue acks = new AckQueue((_, storeFailed) -> answer(storeFailed));
     private boolean matched;
+    private LogSubject subject = LogSubject.NODE;
+    private @Nullable TopicName topic;
 
     public SessionlessPublish(
             PublishPipeline pipeline,
@@ -46,7 +52,10 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     }
 
     public void publish(Publish publish, Publisher publisher) {
+        subject = LogSubject.of("client", publisher.clientId());
+        topic = publish.topic();
         if (TopicPermissions.isReserved(publish.topic())) {
+            meter.refuse(Operation.PUBLISH, ReasonCode.NOT_AUTHORIZED, subject, topic);
             callback.forbidden(TopicPermissions.RESERVED_TOPIC);
             return;
         }
@@ -93,7 +102,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     }
 
     private void refuse(Refused refused) {
-        meter.drop(refused.dropReason());
+        meter.drop(refused.dropReason(), 1, subject, topic);
         callback.refused(refused.reason());
     }
 }

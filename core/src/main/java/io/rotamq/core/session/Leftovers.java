@@ -3,8 +3,10 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.retry.Failure;
 import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.Outbound.Stage;
+import io.rotamq.core.session.Relocation.Packing;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
@@ -60,6 +62,27 @@ final class Leftovers {
         // process had no time to give it back.
         returnQueued(member -> member.hasLeft() || !member.keepsTurn(), returns);
         returns.send();
+    }
+
+    /**
+     * Returns a failing delivery to its group for good, so that a resumed session is not sent it
+     * again at once. Where order is promised the member's other messages go too: they would
+     * overtake it.
+     */
+    void withdraw(Member member, Outbound failed, Failure failure) {
+        boolean ordered = member.group().hasSuccession();
+        Fence fence =
+                new Fence(port, ordered ? List.of(member.group()) : List.of(), Fence.NO_EPOCH, 0);
+        Returns returns = new Returns(port);
+        for (Outbound o = inflight.first(); o != null; o = o.next) {
+            if (o == failed || (ordered && o.member == member && o.qos == 1)) {
+                state.execute(new Change.Finished(o, Fate.RETURNED));
+                returns.add(member, pending(o.unsent()).withFailure(o == failed ? failure : null));
+            }
+        }
+        returnQueued(other -> ordered && other == member, returns);
+        returns.send();
+        fence.lift();
     }
 
     /** A key waits for its delivery, so that one whose member left does not stay with it. */
@@ -190,7 +213,7 @@ final class Leftovers {
                 dequeue(w -> isPacked(w) && (w.member() == null || w.qos() == 2), Fate.OVER)) {
             Member member = waiting.member();
             if (member == null) {
-                port.meter().drop(DropReason.UNCERTAIN);
+                port.meter().drop(DropReason.UNCERTAIN, 1, session, waiting.message().topic());
             } else {
                 member.group().drop(DropReason.UNCERTAIN, port.meter());
                 over(waiting.hold());
@@ -227,7 +250,12 @@ final class Leftovers {
             end(o, returns);
         }
         returnQueued(_ -> true, returns);
-        port.meter().drop(DropReason.SESSION_ENDED, dequeue(_ -> true, Fate.OVER).size());
+        port.meter()
+                .drop(
+                        DropReason.SESSION_ENDED,
+                        dequeue(_ -> true, Fate.OVER).size(),
+                        session,
+                        null);
         returns.send();
     }
 
@@ -273,9 +301,10 @@ final class Leftovers {
         state.execute(new Change.Finished(outbound, Fate.OVER));
         if (outbound.stage == Stage.PUBLISHED && member != null) {
             // [MQTT-4.8.2-5]: it may have reached the client.
-            member.group().drop(DropReason.QOS2_SESSION_ENDED, port.meter());
+            member.group()
+                    .drop(DropReason.QOS2_SESSION_ENDED, port.meter(), outbound.message.topic());
         } else if (outbound.stage == Stage.PUBLISHED) {
-            port.meter().drop(DropReason.SESSION_ENDED);
+            port.meter().drop(DropReason.SESSION_ENDED, 1, session, outbound.message.topic());
         }
         over(outbound.hold);
     }

@@ -72,4 +72,9 @@ final class Outbound {
     Waiting unsent() {
         return new Waiting(message, grant, member, hold, keep);
     }
+
+    /** Whether it was sent and occupies the window of the current connection. */
+    boolean isOnWire() {
+        return sent && credited;
+    }
 }

@@ -4,8 +4,10 @@ import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.session.Change.Fate;
 import io.rotamq.core.session.Outbound.Stage;
+import io.rotamq.core.session.Relocation.Packing;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -41,11 +43,16 @@ final class Outbox {
     private final Replays replays;
     private final SendQueue queue;
     private final Leftovers leftovers;
+    private final QueueLimits limits;
+    private final FailedDeliveries failures;
+
+    /** Whether the shard calls {@link #purge} periodically. */
+    private boolean polled;
 
     /** Of connections that are gone, while messages chosen for them are under way. */
     private final List<Fence> fences = new ArrayList<>(0);
 
-    Outbox(Session session, SessionPort port, SessionState state) {
+    Outbox(Session session, SessionPort port, SessionState state, FailureCounts counts) {
         this.state = state;
         this.session = session;
         this.port = port;
@@ -55,6 +62,8 @@ final class Outbox {
         this.wire = new Wire(session, port, state, credit);
         this.replays = new Replays(state, port, credit, wire);
         this.leftovers = new Leftovers(session, port, state);
+        this.limits = new QueueLimits(session, port, state, wire);
+        this.failures = new FailedDeliveries(session, port, inflight, counts);
     }
 
     Window window() {
@@ -68,6 +77,9 @@ final class Outbox {
         pump();
         credit.open();
         wire.opened(to);
+        if (inflight.size() > 0) {
+            poll();
+        }
     }
 
     /**
@@ -89,6 +101,7 @@ final class Outbox {
         if (underWay > 0 && !groups.isEmpty()) {
             fences.add(new Fence(port, groups, window().epoch(), underWay));
         }
+        failures.connectionEnded(leftovers);
     }
 
     /** Before anything is given back and others are chosen; to be lifted after both. */
@@ -120,7 +133,7 @@ final class Outbox {
         } else if (to != null || session.isPersistent() || session.expiryInterval() > 0) {
             await(owed(message, grant));
         } else {
-            port.meter().drop(DropReason.OFFLINE);
+            wire.drop(DropReason.OFFLINE, null, message);
         }
     }
 
@@ -129,32 +142,19 @@ final class Outbox {
     }
 
     private void await(Waiting waiting) {
-        if (!port.memory().hasRoomFor(waiting.message().size())) {
-            wire.drop(DropReason.MEMORY, waiting.member());
-            wire.over(waiting);
-            return;
-        }
-        state.execute(Handlers.queue(state, waiting));
-        drop(queue.overflow(), DropReason.QUEUE_FULL);
+        limits.add(waiting);
         watch();
     }
 
-    private void drop(List<Waiting> deliveries, DropReason reason) {
-        if (deliveries.isEmpty()) {
-            return;
-        }
-        state.execute(new Change.Dequeued(deliveries, Fate.OVER));
-        for (Waiting each : deliveries) {
-            wire.drop(reason, each.member());
-            wire.over(each.hold());
-        }
+    boolean lacksMemory() {
+        return limits.lacksMemory();
     }
 
     private void plainAtMostOnce(@Nullable Connection to, Message message, Grant grant) {
         if (to == null) {
-            port.meter().drop(DropReason.OFFLINE);
-        } else if (!to.isWritable()) {
-            port.meter().drop(DropReason.SLOW_READER);
+            wire.drop(DropReason.OFFLINE, null, message);
+        } else if (!to.isWritable() && !to.absorbsBurst()) {
+            wire.drop(DropReason.SLOW_READER, null, message);
         } else {
             wire.send(to, owed(message, grant), false);
         }
@@ -171,7 +171,7 @@ final class Outbox {
     private void receive(Waiting next, Member member, long epoch) {
         Connection to = wire.connection();
         boolean counted = next.qos() > 0;
-        if (member.hasLeft()) {
+        if (member.hasLeft() || (failures.wasWithdrawn(epoch) && member.group().hasSuccession())) {
             leftovers.giveBack(member, next);
             if (counted) {
                 regain(epoch);
@@ -228,7 +228,12 @@ final class Outbox {
     }
 
     void puback(int packetId, ReasonCode reasonCode) {
-        finish(Handlers.puback(state, packetId), reasonCode);
+        Change.Finished finished = Handlers.puback(state, packetId);
+        if (finished == null) {
+            unmatched("PUBACK", packetId);
+        } else {
+            finish(finished, reasonCode);
+        }
     }
 
     void pubrec(int packetId, ReasonCode reasonCode) {
@@ -243,24 +248,46 @@ final class Outbox {
             }
             case Change.Finished refused -> finish(refused, reasonCode);
             case null, default -> {
-                port.meter().count(Counter.LATE_ACKS);
-                to.send(new Pubrel(packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, Details.NONE));
+                unmatched("PUBREC", packetId);
+                // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
+                if (wire.connection() != null && !reasonCode.isError()) {
+                    to.send(
+                            new Pubrel(
+                                    packetId,
+                                    ReasonCode.PACKET_IDENTIFIER_NOT_FOUND,
+                                    Details.NONE));
+                }
             }
         }
     }
 
     void pubcomp(int packetId) {
-        finish(Handlers.pubcomp(state, packetId), ReasonCode.SUCCESS);
+        Change.Finished finished = Handlers.pubcomp(state, packetId);
+        if (finished == null) {
+            unmatched("PUBCOMP", packetId);
+        } else {
+            finish(finished, ReasonCode.SUCCESS);
+        }
     }
 
-    private void finish(Change.@Nullable Finished finished, ReasonCode reasonCode) {
-        if (finished == null) {
+    /** An acknowledgement is late, or of the wrong kind: that delivery would never complete. */
+    private void unmatched(String packet, int packetId) {
+        Outbound outbound = inflight.get(packetId);
+        if (outbound == null) {
             port.meter().count(Counter.LATE_ACKS);
             return;
         }
+        port.meter().count(Counter.PROTOCOL_ERRORS);
+        port.disconnect(
+                session,
+                ReasonCode.PROTOCOL_ERROR,
+                "unexpected " + packet + " for the QoS " + outbound.qos + " delivery " + packetId);
+    }
+
+    private void finish(Change.Finished finished, ReasonCode reasonCode) {
         state.execute(finished);
         Outbound outbound = finished.outbound();
-        count(outbound.member, reasonCode);
+        count(outbound, reasonCode);
         if (wire.isWronglyBlocked()) {
             session.writable();
         }
@@ -270,15 +297,14 @@ final class Outbox {
         wire.over(outbound.hold);
     }
 
-    private void count(@Nullable Member member, ReasonCode reasonCode) {
-        if (member == null) {
-            if (reasonCode.isError()) {
-                port.meter().drop(DropReason.NEGATIVE_ACK);
+    private void count(Outbound outbound, ReasonCode reasonCode) {
+        Member member = outbound.member;
+        if (reasonCode.isError()) {
+            wire.drop(DropReason.NEGATIVE_ACK, member, outbound.message);
+            if (member != null) {
+                member.tally().countRefused();
             }
-        } else if (reasonCode.isError()) {
-            member.tally().countRefused();
-            member.group().drop(DropReason.NEGATIVE_ACK, port.meter());
-        } else {
+        } else if (member != null) {
             member.tally().countAcknowledged();
         }
     }
@@ -357,31 +383,35 @@ final class Outbox {
     }
 
     private boolean hasNext() {
-        dropOld();
+        limits.dropTooOld();
         return !queue.isEmpty();
     }
 
-    private void dropOld() {
-        if (queue.hasAgeBound() && !queue.isEmpty()) {
-            drop(queue.tooOld(port.now()), DropReason.QUEUED_TOO_LONG);
-        }
-    }
-
-    /** Drops what may not wait any more; true if more may follow. */
+    /** Drops what may not wait any more and checks the acknowledgement timeout; true to go on. */
     boolean purge(long now) {
-        drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
-        drop(queue.expired(now), DropReason.EXPIRED);
-        return queue.staysWatched();
+        boolean awaitsAck = failures.checkAckTimeout(now);
+        polled = limits.purge(now) || awaitsAck;
+        return polled;
     }
 
     /** After something was put into the queue. */
     void watch() {
         if (queue.asksForPurges()) {
+            poll();
+        }
+    }
+
+    private void poll() {
+        if (!polled) {
+            polled = true;
             port.purges(session);
         }
     }
 
     private void sendFirst(Connection to, Waiting next) {
+        if (next.member() != null) {
+            poll();
+        }
         wire.send(to, next, false);
     }
 

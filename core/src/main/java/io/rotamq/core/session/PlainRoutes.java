@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +54,22 @@ public final class PlainRoutes {
      * same moment may be missed.
      */
     public boolean owesDurably(TopicName topic) {
+        return owesAny(topic, Session::isDurable);
+    }
+
+    /** Likewise, whether a session of this shard has no memory to queue such a message. */
+    public boolean lacksMemory(TopicName topic) {
+        return owesAny(topic, Session::lacksMemory);
+    }
+
+    private boolean owesAny(TopicName topic, Predicate<Session> which) {
         boolean[] owes = new boolean[1];
         trie.match(
                 topic,
                 all -> {
                     for (int i = 0; i < all.size() && !owes[0]; i++) {
                         Subscription each = all.get(i);
-                        owes[0] = each.grant().qos() > 0 && each.session().isDurable();
+                        owes[0] = each.grant().qos() > 0 && which.test(each.session());
                     }
                 });
         return owes[0];

@@ -2,19 +2,24 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -62,8 +67,7 @@ public final class Relocation {
         state.inbound.stream().forEach(packing::inbound);
         outbox.pack(packing);
         Meeting known = session.meeting == null ? new Meeting(port.now()) : session.meeting;
-        return packing.session(
-                session.expiryInterval(), state.record().away(), will, known.past(horizon));
+        return packing.session(state.record(), will, known.past(horizon));
     }
 
     /** Whether another node may have all that it holds now, and the will that waits. */
@@ -113,6 +117,7 @@ public final class Relocation {
         Map<Long, Message> messages = messages(luggage, clock, arrivals);
         meeting().resume(luggage.past());
         SessionRecord there = luggage.session();
+        state.username(there.username());
         Change described =
                 Handlers.describe(state, there.expiry(), there.away(), there.will(), Custody.HERE);
         state.replay(described);
@@ -221,5 +226,100 @@ public final class Relocation {
      */
     public void follows(Session before) {
         session.meeting = before.meeting;
+    }
+
+    /** Writes down a session that is to go on at another node. */
+    static final class Packing {
+        private final String clientId;
+        private final Clock clock;
+        private final List<SubscriptionRecord> subscriptions = new ArrayList<>();
+        private final List<InboundRecord> inbound = new ArrayList<>();
+        private final IdentityHashMap<Message, Long> numbers = new IdentityHashMap<>();
+        private final List<MessageRecord> messages = new ArrayList<>();
+
+        private final List<DeliveryRecord> deliveries = new ArrayList<>();
+
+        Packing(String clientId, Clock clock) {
+            this.clientId = clientId;
+            this.clock = clock;
+        }
+
+        void subscription(Subscription subscription) {
+            subscriptions.add(subscription.record(Luggage.SESSION));
+        }
+
+        void inbound(int packetId) {
+            inbound.add(new InboundRecord(Luggage.SESSION, packetId));
+        }
+
+        /** What was sent, or may have been. */
+        void inFlight(Outbound outbound) {
+            DeliveryRecord.Stage stage =
+                    outbound.stage == Outbound.Stage.RELEASED
+                            ? DeliveryRecord.Stage.RELEASED
+                            : DeliveryRecord.Stage.PUBLISHED;
+            add(
+                    outbound.message,
+                    Diary.terms(outbound.grant, outbound.replayed),
+                    Diary.group(outbound.member),
+                    stage,
+                    outbound.packetId);
+        }
+
+        void waiting(Waiting waiting) {
+            add(
+                    waiting.message(),
+                    Diary.terms(waiting.grant(), false),
+                    Diary.group(waiting.member()),
+                    DeliveryRecord.Stage.WAITING,
+                    0);
+        }
+
+        private void add(
+                Message message,
+                DeliveryRecord.Terms terms,
+                String group,
+                DeliveryRecord.Stage stage,
+                int packetId) {
+            long sequence = deliveries.size() + 1L;
+            deliveries.add(
+                    new DeliveryRecord(
+                            Luggage.SESSION,
+                            sequence,
+                            number(message),
+                            terms,
+                            group,
+                            stage,
+                            packetId));
+        }
+
+        private long number(Message message) {
+            Long known = numbers.get(message);
+            if (known != null) {
+                return known;
+            }
+            long number = numbers.size() + 1L;
+            numbers.put(message, number);
+            Content content = message.content(clock);
+            messages.add(new MessageRecord(number, content, message.identity()));
+            return number;
+        }
+
+        Luggage session(SessionRecord now, @Nullable Will will, Luggage.Past past) {
+            SessionRecord packed =
+                    new SessionRecord(Luggage.SESSION, clientId, now.expiry(), now.away(), will);
+            return done(packed.withUsername(now.username()), past);
+        }
+
+        /** Messages alone, of a session in that custody. */
+        Luggage rest(Custody custody) {
+            return done(
+                    new SessionRecord(Luggage.SESSION, clientId, 0, 0, null, custody),
+                    Luggage.Past.NONE);
+        }
+
+        private Luggage done(SessionRecord session, Luggage.Past past) {
+            return new Luggage(session, subscriptions, inbound, messages, deliveries, past);
+        }
     }
 }

@@ -240,6 +240,16 @@ public final class Routes {
      * @param peers bit set of slots of other nodes with plain subscribers
      */
     public record Match(long shards, long peers, Group[] groups) {
+        /** The same without the group of that name, written as {@code $share/name/filter}. */
+        public Match without(String group) {
+            return new Match(
+                    shards,
+                    peers,
+                    Arrays.stream(groups)
+                            .filter(each -> !each.toString().equals(group))
+                            .toArray(Group[]::new));
+        }
+
         public boolean isEmpty() {
             return shards == 0 && peers == 0 && groups.length == 0;
         }

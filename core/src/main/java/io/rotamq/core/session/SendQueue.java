@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,15 @@ import org.jspecify.annotations.Nullable;
  * the share that a group keeps for a member the oldest stay. Bounded by age too, if so configured.
  */
 final class SendQueue {
+    /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
+    static final int ENTRY = 40;
+
     private final Deque<Waiting> queue = new ArrayDeque<>(0);
     private final CoreSettings.Sessions bounds;
     private final MemoryBudget memory;
 
-    private long bytes;
+    /** Read by other shards when memory is short. */
+    private final AtomicLong bytes = new AtomicLong();
 
     /** Of these, those that a group chose the session for. */
     private int shares;
@@ -74,7 +79,7 @@ final class SendQueue {
     }
 
     long bytes() {
-        return bytes;
+        return bytes.getOpaque();
     }
 
     int size() {
@@ -83,13 +88,13 @@ final class SendQueue {
 
     /** What has to go, now that another has been added. */
     List<Waiting> overflow() {
-        if (!exceeds(queue.size(), bytes)) {
+        if (!exceeds(queue.size(), bytes())) {
             return List.of();
         }
         boolean oldestGoes = bounds.dropOldest() && queue.getLast().member() == null;
         Iterator<Waiting> next = oldestGoes ? queue.iterator() : queue.descendingIterator();
         List<Waiting> going = new ArrayList<>(1);
-        for (long left = bytes;
+        for (long left = bytes();
                 exceeds(queue.size() - going.size(), left);
                 left -= going.getLast().message().size()) {
             going.add(next.next());
@@ -142,11 +147,11 @@ final class SendQueue {
 
     /** Whatever the bounds. */
     void add(Waiting waiting) {
-        memory.charge(waiting.message().size());
+        memory.charge(ENTRY + (waiting.message().hold() ? waiting.message().size() : 0));
         queue.add(waiting);
         shares += waiting.member() == null ? 0 : 1;
         expiring += waiting.message().expires() ? 1 : 0;
-        bytes += waiting.message().size();
+        bytes.setOpaque(bytes() + waiting.message().size());
     }
 
     void forEach(Consumer<Waiting> sink) {
@@ -197,7 +202,7 @@ final class SendQueue {
     private void forget(Waiting waiting) {
         shares -= waiting.member() == null ? 0 : 1;
         expiring -= waiting.message().expires() ? 1 : 0;
-        bytes -= waiting.message().size();
-        memory.release(waiting.message().size());
+        bytes.setOpaque(bytes() - waiting.message().size());
+        memory.release(ENTRY + (waiting.message().letGo() ? waiting.message().size() : 0));
     }
 }

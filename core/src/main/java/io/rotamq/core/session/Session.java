@@ -82,7 +82,7 @@ public final class Session implements Recipient, LogSubject {
         this.subscriptions = new SubscriptionBook(this, port, routes, plain, footprint);
         this.state = new SessionState(this, port, subscriptions);
 
-        this.outbox = new Outbox(this, port, state);
+        this.outbox = new Outbox(this, port, state, routes.failures());
         this.memberships = new Memberships(this, subscriptions.values(), port, routes);
     }
 
@@ -121,7 +121,10 @@ public final class Session implements Recipient, LogSubject {
         Connection connection = limited;
         return connection == null
                 || connection.fits(
-                        message.publish(), message.publish().messageExpiry(), grant.identifiers());
+                        message.publish(),
+                        grant.qosOf(message),
+                        message.publish().messageExpiry(),
+                        grant.identifiers());
     }
 
     /** The client that is connected, or was last. */
@@ -191,6 +194,11 @@ public final class Session implements Recipient, LogSubject {
     /** Drops what may not wait any more; true if more may follow. */
     public boolean purge(long now) {
         return outbox.purge(now);
+    }
+
+    /** Whether a publish must be refused because it could not be queued here; any thread. */
+    boolean lacksMemory() {
+        return outbox.lacksMemory();
     }
 
     /** Deliveries that wait. */

@@ -40,7 +40,7 @@ public interface SessionPort {
     /** The session can take work, of which other nodes were told otherwise. */
     default void hasRoom(Session session) {}
 
-    /** Messages wait in the session that may have to be dropped with time. */
+    /** The session has deadlines: {@link Session#purge} is to be called until it returns false. */
     default void purges(Session session) {}
 
     /** Closes the session's connection, if it has one; an MQTT 5 client is told why. */

@@ -97,7 +97,7 @@ final class Wire {
         Member member = next.member();
         DropReason obstacle = obstacle(to, next.message(), next.grant());
         if (obstacle != null) {
-            drop(obstacle, member);
+            drop(obstacle, member, next.message());
             if (qos > 0) {
                 credit.addSpare();
             }
@@ -214,7 +214,7 @@ final class Wire {
         long expiry = remainingExpiry(message);
         if (!to.fits(message.publish(), expiry, outbound.grant.identifiers())) {
             state.execute(new Change.Finished(outbound, Fate.OVER));
-            drop(DropReason.TOO_LARGE, outbound.member);
+            drop(DropReason.TOO_LARGE, outbound.member, message);
             credit.addSpare();
             over(outbound.hold);
             return;
@@ -232,11 +232,11 @@ final class Wire {
     }
 
     /** Counts a message as dropped. */
-    void drop(DropReason reason, @Nullable Member member) {
+    void drop(DropReason reason, @Nullable Member member, Message message) {
         if (member == null) {
-            port.meter().drop(reason);
+            port.meter().drop(reason, 1, session, message.topic());
         } else {
-            member.group().drop(reason, port.meter());
+            member.group().drop(reason, port.meter(), message.topic());
         }
     }
 
@@ -244,7 +244,12 @@ final class Wire {
         if (message.expires() && message.isExpired(port.now())) {
             return DropReason.EXPIRED;
         }
-        boolean fits = to.fits(message.publish(), remainingExpiry(message), grant.identifiers());
+        boolean fits =
+                to.fits(
+                        message.publish(),
+                        grant.qosOf(message),
+                        remainingExpiry(message),
+                        grant.identifiers());
         return fits ? null : DropReason.TOO_LARGE;
     }
 
@@ -278,6 +283,7 @@ final class Wire {
         long held = inflight.bytes();
         long most = port.settings().sessions().maximumQueuedBytes();
         return to.isWritable()
-                && (held <= HELD_WHEN_SHORT || (held <= most && !port.memory().isExhausted()));
+                && (held <= HELD_WHEN_SHORT
+                        || (held <= most && held <= port.memory().quota(held, true)));
     }
 }

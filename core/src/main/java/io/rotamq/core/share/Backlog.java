@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -42,6 +43,11 @@ final class Backlog {
     private final AtomicInteger held = new AtomicInteger();
     private Regime regime;
     private long nextLine;
+
+    /** Failed messages that wait for their next attempt, outside the lines. */
+    private final Set<RetryScheduler.Retry> retries = new LinkedHashSet<>(0);
+
+    private volatile int retrying;
 
     /** Deliveries with a hold that came from other nodes. */
     long adopted;
@@ -174,6 +180,56 @@ final class Backlog {
         return ready;
     }
 
+    /** How many failed messages wait for their next attempt. */
+    int retrying() {
+        return retrying;
+    }
+
+    List<RetryScheduler.Retry> retries() {
+        return List.copyOf(retries);
+    }
+
+    void addRetry(RetryScheduler.Retry retry) {
+        retries.add(retry);
+        retrying = retries.size();
+        block(retry);
+    }
+
+    /** Where the strategy promises order, later messages of the same line wait for the retry. */
+    private void block(RetryScheduler.Retry retry) {
+        retry.blocked = null;
+        if (regime.strategy().hasAffinity() && regime.lanes() == null) {
+            Line line = lineOf(retry.pending.message());
+            unlink(line);
+            line.retries++;
+            link(line);
+            retry.blocked = line;
+        }
+    }
+
+    /** The caller has to serve the line that it blocked. */
+    void removeRetry(RetryScheduler.Retry retry) {
+        retries.remove(retry);
+        retrying = retries.size();
+        Line line = retry.blocked;
+        if (line != null) {
+            line.retries--;
+            close(line);
+        }
+    }
+
+    /** A delivery has come back to the group: its hold no longer blocks its key. */
+    void returned(Pending pending) {
+        Hold hold = pending.hold();
+        if (hold != null && !hold.isOver()) {
+            hold.back = pending;
+            Line line = release(hold);
+            if (line != null) {
+                close(line);
+            }
+        }
+    }
+
     /** The delivery of a message from this line begins. */
     Hold hold(Line line, Group group, Message message) {
         Hold hold = new Hold(group, message);
@@ -304,6 +360,7 @@ final class Backlog {
             hold.next = null;
             lay(hold);
         }
+        retries.forEach(this::block);
         fresh.sort(Line.BY_ARRIVAL);
         fresh.forEach(pending -> add(lineOf(pending.message()), pending));
         returned.forEach(pending -> addReturned(lineOf(pending.message()), pending));

@@ -44,6 +44,11 @@ public final class Dispatcher {
         return group.pending(qos) > 0 && (group.isFull() || (lane != null && lane.isRefusing()));
     }
 
+    /** Whether a publish of QoS 1 or 2 must be refused because the group could not hold it. */
+    public boolean lacksMemory(Group group) {
+        return memory.isUnderPressure() && group.quota.refuses(memory);
+    }
+
     /**
      * Gives the message to a member or to the group's backlog, or counts its loss.
      *
@@ -116,7 +121,7 @@ public final class Dispatcher {
         if (hopeless == null) {
             return backlog(group, regime, message, keep);
         }
-        group.drop(hopeless, meter);
+        group.drop(hopeless, meter, message.topic());
         port.drop(keep);
         return null;
     }
@@ -138,24 +143,13 @@ public final class Dispatcher {
                 : null;
     }
 
-    /** By messages or, when they are large, by bytes: long before they could not be held. */
-    private boolean isHigh(Group group, BacklogLimits limits) {
-        return group.pending() >= limits.highWater()
-                || group.pendingBytes() >= highWaterBytes(limits, memory);
-    }
-
-    /** A quarter of what the group or the node may hold. */
-    static long highWaterBytes(BacklogLimits limits, MemoryBudget memory) {
-        return Math.min(limits.maximumBytes(), memory.limit()) / 4;
-    }
-
     private @Nullable Brake backlog(
             Group group, Regime regime, Message message, @Nullable Keep keep) {
-        if (regime.hasLanes() && group.pending(message.qos()) == 0) {
-            // It only passes by the owner, as a rule; a publisher is refused if others wait.
+        if (message.qos() > 0 || (regime.hasLanes() && group.pending(0) == 0)) {
+            // It will be acknowledged, or it only passes through the owner.
             memory.charge(Pending.cost(message));
         } else if (!memory.reserve(Pending.cost(message))) {
-            group.drop(DropReason.MEMORY, meter);
+            group.drop(DropReason.MEMORY, meter, message.topic());
             port.drop(keep);
             return null;
         }
@@ -163,10 +157,11 @@ public final class Dispatcher {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
         group.rises(message);
+        group.quota.added(message, memory);
         BacklogLimits limits = regime.settings().backlog();
         boolean slows = limits.overflow() == Overflow.SLOW;
         Brake brake = group.brake();
-        if (slows && !brake.isSpent() && isHigh(group, limits)) {
+        if (slows && !brake.isSpent() && group.watermarks.isAboveHigh(limits, memory)) {
             // Before the post, so that the owner sees it when it has drained this very message.
             brake.putOn();
         }

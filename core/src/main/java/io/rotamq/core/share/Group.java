@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Elsewhere;
 import io.rotamq.core.strategy.Grant;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * anything is pending every publish takes the way through the owner. So two messages of one
  * publisher never overtake each other on their way to one member.
  */
-public final class Group {
+public final class Group implements LogSubject {
     private final String shareName;
     private final TopicFilter filter;
     private final int owner;
@@ -74,6 +76,9 @@ public final class Group {
     private final AtomicInteger returning = new AtomicInteger();
 
     private final Losses losses = new Losses();
+
+    final Watermarks watermarks = new Watermarks(this);
+    final GroupQuota quota = new GroupQuota(this);
 
     /** Owner shard only. */
     final Backlog backlog;
@@ -428,8 +433,18 @@ public final class Group {
 
     /** Counts a message of the group that is lost, here and in the meter of the calling shard. */
     public void drop(DropReason reason, Meter meter) {
+        drop(reason, meter, null);
+    }
+
+    /** The same, with the topic or another detail for the log. */
+    public void drop(DropReason reason, Meter meter, @Nullable Object detail) {
         losses.count(reason);
-        meter.drop(reason);
+        meter.drop(reason, 1, this, detail);
+    }
+
+    @Override
+    public void logFields(BiConsumer<String, String> fields) {
+        fields.accept("group", identity);
     }
 
     /** Counts a publish that was refused for the sake of this group; the node counts it once. */

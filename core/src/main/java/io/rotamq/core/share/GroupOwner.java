@@ -5,6 +5,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.retry.Failure;
 import io.rotamq.core.share.Placement.Outcome;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class GroupOwner {
     private final Accounts accounts;
     private final Throttle throttle;
     private final Placement placement;
+    private final RetryScheduler retries;
     private final Meter meter;
     private final KeyHolds keyHolds = new KeyHolds(this);
     private final Set<Group> waiting = new LinkedHashSet<>();
@@ -34,6 +36,7 @@ public final class GroupOwner {
         this.accounts = new Accounts(port, meter, memory);
         this.throttle = new Throttle(port, accounts, memory);
         this.placement = new Placement(port, dispatcher, accounts, throttle);
+        this.retries = new RetryScheduler(port, accounts, meter, this::drain);
         this.meter = meter;
     }
 
@@ -77,7 +80,13 @@ public final class GroupOwner {
         Backlog backlog = current(group);
         NavigableSet<Line> ready = new TreeSet<>(Line.BY_AGE);
         for (Pending pending : returned) {
-            comesBack(backlog, pending);
+            Failure failure = pending.failure();
+            if (failure != null) {
+                retries.schedule(group, pending, failure);
+                waiting.add(group);
+                continue;
+            }
+            backlog.returned(pending);
             if (pending.isOpen()) {
                 Line line = backlog.lineOf(pending.message());
                 backlog.addReturned(line, pending);
@@ -95,17 +104,6 @@ public final class GroupOwner {
         waiting.add(group);
         throttle.bound(group);
         settle(group);
-    }
-
-    private static void comesBack(Backlog backlog, Pending pending) {
-        Hold hold = pending.hold();
-        if (hold != null && !hold.isOver()) {
-            hold.back = pending;
-            Line held = backlog.release(hold);
-            if (held != null) {
-                backlog.close(held);
-            }
-        }
     }
 
     /**
@@ -209,10 +207,17 @@ public final class GroupOwner {
     /** Drops what expired and ends the slowing of publishers when its time is over. */
     public void tick() {
         for (Group group : new ArrayList<>(waiting)) {
+            retries.tick(group);
             purge(group);
             throttle.tick(group);
             settle(group);
         }
+    }
+
+    /** The node is shutting down: delayed messages rejoin their backlogs, to be handed over. */
+    public void endRetryDelays() {
+        retries.stop();
+        waiting().forEach(retries::tick);
     }
 
     /** Groups of this shard that hold messages. */
@@ -255,7 +260,7 @@ public final class GroupOwner {
     }
 
     private void settle(Group group) {
-        if (group.backlog.isEmpty()) {
+        if (group.backlog.isEmpty() && group.backlog.retrying() == 0) {
             waiting.remove(group);
         }
         throttle.relieve(group);

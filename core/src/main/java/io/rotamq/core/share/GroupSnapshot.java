@@ -45,6 +45,7 @@ public record GroupSnapshot(
      *     of them wait
      * @param behind whether publishers are being slowed
      * @param dropping whether the oldest are dropped because slowing did not help in time
+     * @param retrying failed messages that wait for their next attempt
      */
     public record Waiting(
             int messages,
@@ -53,7 +54,20 @@ public record GroupSnapshot(
             int longestLine,
             int keysInFlight,
             boolean behind,
-            boolean dropping) {}
+            boolean dropping,
+            int retrying) {
+        /** Without failed messages. */
+        public Waiting(
+                int messages,
+                long bytes,
+                int lines,
+                int longestLine,
+                int keysInFlight,
+                boolean behind,
+                boolean dropping) {
+            this(messages, bytes, lines, longestLine, keysInFlight, behind, dropping, 0);
+        }
+    }
 
     /**
      * One member.
@@ -130,7 +144,8 @@ public record GroupSnapshot(
                 group.backlog.longestLine(),
                 group.backlog.held(),
                 group.isBehind(),
-                group.brake().isSpent());
+                group.brake().isSpent(),
+                group.backlog.retrying());
     }
 
     private static MemberSnapshot member(Member member) {

@@ -40,6 +40,9 @@ final class Line implements Claim.Queued {
     /** What slows those who publish to it; for lanes that have become long. */
     @Nullable Brake brake;
 
+    /** Delayed retries that its messages must not overtake. */
+    int retries;
+
     /**
      * @param atMostOnce whether it has only messages of QoS 0
      * @param number tells apart lines of the same age
@@ -154,7 +157,7 @@ final class Line implements Claim.Queued {
     }
 
     boolean isHeld() {
-        return holds != null;
+        return holds != null || retries > 0;
     }
 
     /** Whether its first message may be given out. */

@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.durable.Keep;
+import io.rotamq.core.retry.Failure;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +11,26 @@ import org.jspecify.annotations.Nullable;
  * @param offer the member that holds it unacknowledged while its client is away, if any
  * @param hold of the delivery that did not finish, if it had one
  * @param keep what keeps it in the store, if anything: with an offer that of the member
+ * @param failure set if it keeps failing and is to be delayed or given up
  */
 public record Pending(
-        Message message, @Nullable Offer offer, @Nullable Hold hold, @Nullable Keep keep) {
+        Message message,
+        @Nullable Offer offer,
+        @Nullable Hold hold,
+        @Nullable Keep keep,
+        @Nullable Failure failure) {
     /** With a line of its own, which a message with its own key has, and the key's text. */
-    private static final int ENTRY = 256;
+    static final int ENTRY = 256;
+
+    /** A message that may be delivered at once. */
+    public Pending(
+            Message message, @Nullable Offer offer, @Nullable Hold hold, @Nullable Keep keep) {
+        this(message, offer, hold, keep, null);
+    }
+
+    public Pending withFailure(@Nullable Failure latest) {
+        return new Pending(message, offer, hold, keep, latest);
+    }
 
     /** Bytes that a message takes while it waits here, itself included. */
     public static long cost(Message message) {

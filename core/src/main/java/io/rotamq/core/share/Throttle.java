@@ -4,6 +4,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
+import java.util.Objects;
 
 /**
  * Keeps backlogs within their bounds, and puts on and lets go the brakes of those who publish to
@@ -29,7 +30,17 @@ final class Throttle {
             }
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
         }
+        evictBeyondQuota(group);
         group.brake().starts(port.now());
+    }
+
+    /** The newest message always stays. */
+    private void evictBeyondQuota(Group group) {
+        while (group.backlog.size() > 1 && group.quota.mustEvict(memory)) {
+            Line oldest = Objects.requireNonNull(group.backlog.oldest());
+            group.quota.evicted(Objects.requireNonNull(oldest.peek()).message());
+            dropOldest(group, oldest, DropReason.MEMORY);
+        }
     }
 
     private static boolean isOverfull(Group group) {
@@ -56,7 +67,7 @@ final class Throttle {
             }
             return;
         }
-        if (limits.overflow() == Overflow.SLOW && size >= highWater(limits)) {
+        if (limits.overflow() == Overflow.SLOW && size >= group.watermarks.keyHigh(limits)) {
             Brake brake = brakeOf(group, lane);
             if (!brake.isSpent()) {
                 brake.putOn();
@@ -68,15 +79,11 @@ final class Throttle {
         }
     }
 
-    /** Long before one hot key slows all others by the high-water mark of the group. */
-    private static int highWater(BacklogLimits limits) {
-        return Math.max(1, Math.min(limits.highWater(), limits.maximumLaneMessages()) / 2);
-    }
-
-    private static int lowWater(BacklogLimits limits) {
+    private static int lowWater(Group group) {
+        BacklogLimits limits = group.backlog.regime().settings().backlog();
         return limits.overflow() == Overflow.REJECT_NEW
                 ? limits.maximumLaneMessages() - 1
-                : highWater(limits) / 2;
+                : group.watermarks.keyLow(limits);
     }
 
     private static Brake brakeOf(Group group, Line lane) {
@@ -92,7 +99,7 @@ final class Throttle {
     /** Lets the publishers of a key go on when its lane has become short. */
     void relieve(Group group, Line lane) {
         Brake brake = lane.brake;
-        if (brake != null && lane.size() <= lowWater(group.backlog.regime().settings().backlog())) {
+        if (brake != null && lane.size() <= lowWater(group)) {
             lane.brake = null;
             group.laneBrakes().remove(lane.key());
             letGo(brake);
@@ -102,10 +109,8 @@ final class Throttle {
     /** Lets the publishers of a group go on when enough has been given out. */
     void relieve(Group group) {
         BacklogLimits limits = group.settings().backlog();
-        // What is under way to the backlog counts: it was published before, and is slowed with it.
-        boolean high =
-                group.pending() > limits.lowWater()
-                        || group.pendingBytes() > Dispatcher.highWaterBytes(limits, memory) / 2;
+        group.watermarks.update();
+        boolean high = group.watermarks.isAboveLow(limits, memory);
         if (high && limits.overflow() == Overflow.SLOW) {
             return;
         }

@@ -38,7 +38,10 @@ public final class Message {
 
     private final long deadline;
 
-    /** Windows that hold it, on any shard: however many they are, its bytes are there once. */
+    /**
+     * Windows and queues that hold it, on any shard: however many they are, its bytes are there
+     * once.
+     */
     private volatile int holders;
 
     /** Its place in the store, while anything durable refers to it or may do so soon. */

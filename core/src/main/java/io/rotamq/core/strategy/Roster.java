@@ -147,4 +147,14 @@ public final class Roster {
         }
         return false;
     }
+
+    /** Whether some member is connected, on any node. */
+    public boolean hasOnlineMember() {
+        for (int i = 0; i < rotation.size(); i++) {
+            if (rotation.get(i).recipient().isOnline()) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -19,6 +19,7 @@ import io.rotamq.core.share.GroupPort;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
+import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -105,7 +106,7 @@ class AckQueueTest {
         relieve(group);
     }
 
-    /** A group that withholds from its first message on: nobody is a member. */
+    /** A group that withholds from its first message on: its only member is busy. */
     private Group behind(String name) {
         Group group = group(name, 1);
         assertThat(publish(group, 1)).isSameAs(group.brake());
@@ -120,7 +121,10 @@ class AckQueueTest {
                         OfflineMembers.SKIP,
                         new BacklogLimits(Overflow.SLOW, 1_000, 1_000_000, 1_000, highWater, 1_000),
                         1_000);
-        return new Group(name, Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
+        Group group = new Group(name, Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
+        group.join(
+                new Member(group, new FakeRecipient("busy", 0), Grant.of(1, false, false, 0, 1)));
+        return group;
     }
 
     private @Nullable Brake publish(Group group, int size) {

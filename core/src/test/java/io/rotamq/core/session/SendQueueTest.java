@@ -81,19 +81,30 @@ class SendQueueTest {
         for (int i = 1; i <= 5; i++) {
             session.deliver(message(i), GRANT);
         }
-        assertThat(memory.used()).isEqualTo(3 * size);
+        assertThat(memory.used()).isEqualTo(3 * (size + SendQueue.ENTRY));
         assertThat(arrivals(queue)).containsExactly(3L, 4L, 5L);
         assertThat(memory.used()).isZero();
     }
 
     @Test
-    void countsWhatTheNodeHasNoMemoryFor() {
+    void keepsAnAcceptedMessageAndRefusesTheNextWhenMemoryIsFull() {
         memory.charge(9_990);
+        SendQueue queue = queue(100, 10_000, false);
+
+        session.deliver(message(1), GRANT);
+
+        assertThat(session.lacksMemory()).isTrue();
+        assertThat(arrivals(queue)).containsExactly(1L);
+    }
+
+    @Test
+    void countsWhatTheNodeHasNoMemoryFor() {
+        memory.charge(17_990);
         SendQueue queue = queue(100, 10_000, true);
         session.deliver(message(1), GRANT);
         assertThat(queue.isEmpty()).isTrue();
         assertThat(meter.dropped(DropReason.MEMORY)).isEqualTo(1);
-        assertThat(memory.used()).isEqualTo(9_990);
+        assertThat(memory.used()).isEqualTo(17_990);
     }
 
     @Test

@@ -83,6 +83,7 @@ final class GroupViews {
         view.put("keys-in-flight", waiting.keysInFlight());
         view.put("publishers-slowed", waiting.behind());
         view.put("dropping-oldest", waiting.dropping());
+        view.put("retrying", waiting.retrying());
         return view;
     }
 

@@ -48,6 +48,9 @@ final class MqttConnection implements Connection {
     /** Whether the bound was exceeded and there is not yet enough room again. */
     private boolean full;
 
+    /** Of the current period of being full; null if no QoS 0 message came during it. */
+    private @Nullable BurstAllowance burst;
+
     MqttConnection(
             ConnectionHandler handler,
             Channel channel,
@@ -170,7 +173,7 @@ final class MqttConnection implements Connection {
             handler.broken();
             return;
         }
-        if (outbound.pending() > limits.deafMark()) {
+        if (outbound.pending() > limits.deafMark() + (burst == null ? 0 : burst.granted())) {
             full = true;
             handler.pause(ConnectionHandler.DEAF);
         }
@@ -207,6 +210,19 @@ final class MqttConnection implements Connection {
         return !full;
     }
 
+    @Override
+    public boolean absorbsBurst() {
+        if (handler.isClosing() || !handler.loop().waitingBytes().hasRoomForBursts()) {
+            return false;
+        }
+        long now = System.nanoTime();
+        if (burst == null) {
+            burst = new BurstAllowance(limits.outboundBuffer(), now);
+        }
+        // Counted now, not at the flush: one turn may send a burst to thousands of connections.
+        return burst.allows(recount(), now);
+    }
+
     private int bound(int configured) {
         return handler.loop().waitingBytes().bound(configured);
     }
@@ -215,6 +231,7 @@ final class MqttConnection implements Connection {
     void checkRoom() {
         if (full && !handler.isClosing() && outbound.pending() <= bound(limits.lowWaterMark())) {
             full = false;
+            burst = null;
             handler.resume(ConnectionHandler.DEAF);
             handler.writable();
         }

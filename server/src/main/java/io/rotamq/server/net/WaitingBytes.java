@@ -36,4 +36,9 @@ final class WaitingBytes {
     long used() {
         return used.get();
     }
+
+    /** Bursts take at most half, so that they never shrink the bounds of other connections. */
+    boolean hasRoomForBursts() {
+        return used.get() <= plenty / 2;
+    }
 }

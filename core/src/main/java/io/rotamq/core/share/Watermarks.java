@@ -1,0 +1,87 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.port.GroupSettings.BacklogLimits;
+import io.rotamq.core.port.MemoryBudget;
+
+/**
+ * When a group's publishers are slowed, and when they are released. Slowing makes input follow
+ * output, so the high-water mark applies only while a member is online, and only to what was added
+ * since one is. Near a hard limit publishers are slowed in any case. Updated by the group's owner
+ * shard, read by all.
+ */
+final class Watermarks {
+    /** Percentages of a hard limit at which slowing starts and ends. */
+    static final int HIGH = 90;
+
+    static final int LOW = 80;
+
+    private final Group group;
+
+    /** What remains of the backlog that built up while no member was online. */
+    private volatile int offlineMessages;
+
+    private volatile long offlineBytes;
+
+    Watermarks(Group group) {
+        this.group = group;
+    }
+
+    /** After the backlog or the members changed. */
+    void update() {
+        int messages = group.pending();
+        if (messages == offlineMessages) {
+            return;
+        }
+        if (!group.roster().hasOnlineMember()) {
+            offlineMessages = messages;
+            offlineBytes = group.pendingBytes();
+        } else if (messages < offlineMessages) {
+            offlineMessages = messages;
+            offlineBytes = Math.min(offlineBytes, group.pendingBytes());
+        }
+    }
+
+    boolean isAboveHigh(BacklogLimits limits, MemoryBudget memory) {
+        boolean behind =
+                group.pending() - offlineMessages >= limits.highWater()
+                        || group.pendingBytes() - offlineBytes >= highWaterBytes(limits, memory);
+        return (behind && group.roster().hasOnlineMember()) || isNearLimit(HIGH, limits, memory);
+    }
+
+    /** Messages on their way to the backlog count: their publishers are slowed with the others. */
+    boolean isAboveLow(BacklogLimits limits, MemoryBudget memory) {
+        return group.pending() - offlineMessages > limits.lowWater()
+                || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2
+                || isNearLimit(LOW, limits, memory);
+    }
+
+    /** Length of a per-key queue at which the publishers of that key are slowed. */
+    int keyHigh(BacklogLimits limits) {
+        int usual = usualKeyHigh(limits);
+        int nearLimit = (int) Math.max(usual, (long) limits.maximumLaneMessages() * HIGH / 100);
+        return group.roster().hasOnlineMember()
+                ? Math.min(nearLimit, usual + offlineMessages)
+                : nearLimit;
+    }
+
+    int keyLow(BacklogLimits limits) {
+        return keyHigh(limits) - Math.ceilDiv(usualKeyHigh(limits), 2);
+    }
+
+    /** Long before one hot key slows all others by the high-water mark of the group. */
+    private static int usualKeyHigh(BacklogLimits limits) {
+        return Math.max(1, Math.min(limits.highWater(), limits.maximumLaneMessages()) / 2);
+    }
+
+    private boolean isNearLimit(int percent, BacklogLimits limits, MemoryBudget memory) {
+        long messages =
+                Math.max(limits.highWater(), (long) limits.maximumMessages() * percent / 100);
+        return group.pending() >= messages
+                || group.pendingBytes() > limits.maximumBytes() / 100 * percent
+                || group.quota.isNear(percent, memory);
+    }
+
+    private static long highWaterBytes(BacklogLimits limits, MemoryBudget memory) {
+        return Math.min(limits.maximumBytes(), memory.limit()) / 4;
+    }
+}

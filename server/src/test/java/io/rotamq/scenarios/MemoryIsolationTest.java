@@ -1,0 +1,185 @@
+package io.rotamq.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Property;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.Type;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An abandoned group or session takes neither the memory nor the publishers of the others. */
+class MemoryIsolationTest {
+    private static final byte[] LARGE = new byte[20_000];
+
+    @ParameterizedTest
+    @CsvSource({"$share/gone/big, skip", "$share/gone/big, keep", "big, skip"})
+    void anAbandonedSubscriberLeavesMemoryForAHealthyGroup(String filter, String offlineMembers) {
+        try (TestBroker broker =
+                        TestBroker.administered(
+                                "limits.memory=4MiB",
+                                "sharing.backlog.slow-limit=0s",
+                                "sharing.offline-members=" + offlineMembers);
+                Admin admin = broker.admin()) {
+            abandon(broker, "gone", filter);
+            RawClient device = broker.v4();
+            for (int id = 1; id <= 300; id++) {
+                device.publish(large("big", id));
+            }
+            device.publish("big", "newest", 1);
+            RawClient worker = broker.v4();
+            worker.subscribe("$share/pool/jobs", 1);
+
+            List<String> jobs = publish(device, "jobs", 500);
+
+            assertThat(worker.receive(500)).extracting(Received::text).isEqualTo(jobs);
+            assertThat(admin.ready().text()).startsWith("degraded").contains("limits.memory");
+            RawClient back = broker.client(ConnectPacket.v5("gone").lasting(3_600));
+            int kept = 0;
+            while (!back.receive().text().equals("newest")) {
+                kept++;
+            }
+            assertThat(kept).isBetween(100, 150);
+            broker.awaitDropped(DropReason.MEMORY, 300 - kept);
+            await().until(() -> admin.ready().text().equals("ready"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "$share/gone/big, sharing.backlog.overflow=reject_new",
+        "big, session.queue-overflow=drop_newest"
+    })
+    void aPublishThatFindsNoMemoryIsNeverAcknowledged(String filter, String keepsOldest) {
+        try (TestBroker broker =
+                TestBroker.start("limits.memory=1MiB", "node.shards=1", keepsOldest)) {
+            abandon(broker, "gone", filter);
+            RawClient publisher = broker.v5();
+            int accepted = 0;
+            while (publisher.publish(large("big", 1)).code() != 0x97) {
+                assertThat(++accepted).isLessThan(50);
+            }
+
+            broker.v4().send(large("big", 1)).expectClosed();
+
+            RawClient back = broker.client(ConnectPacket.v5("gone").lasting(3_600));
+            assertThat(back.receive(accepted)).hasSizeGreaterThan(25);
+            back.expectNothingFrom(publisher);
+        }
+    }
+
+    @Test
+    void smallBacklogsThatFillTheMemoryLoseNothingAndStopNoHealthyGroup() {
+        try (TestBroker broker = TestBroker.start("limits.memory=1MiB")) {
+            RawClient publisher = broker.v5();
+            int groups = 0;
+            do {
+                assertThat(++groups).isLessThan(60);
+                abandon(broker, "gone" + groups, "$share/gone/big/" + groups);
+            } while (publisher.publish(large("big/" + groups, 1)).code() == 0);
+            RawClient worker =
+                    broker.client(ConnectPacket.v5("w").with(Property.RECEIVE_MAXIMUM, 1));
+            worker.subscribe("$share/pool/jobs", 1);
+
+            List<String> jobs = publish(broker.v4(), "jobs", 10);
+
+            assertThat(worker.receive(10)).extracting(Received::text).isEqualTo(jobs);
+            assertThat(broker.dropped(DropReason.MEMORY)).as("the refused publish").isOne();
+        }
+    }
+
+    @Test
+    void aBroadcastToOfflineSessionsIsChargedOnce() {
+        try (TestBroker broker = TestBroker.start("limits.memory=1MiB", "node.shards=1")) {
+            for (int i = 0; i < 60; i++) {
+                abandon(broker, "gone" + i, "firmware");
+            }
+
+            broker.v5().publish(large("firmware", 1));
+
+            assertThat(broker.memoryUsed()).isBetween(20_000L, 25_000L);
+            assertThat(broker.dropped(DropReason.MEMORY)).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"round_robin_per_group", "key_shared"})
+    void publishersAreNotSlowedWhileNoMemberIsOnlineNorWhenOneReturns(String strategy) {
+        try (TestBroker broker = TestBroker.start("sharing.default-strategy=" + strategy)) {
+            abandon(broker, "deploying", "$share/pool/jobs");
+            RawClient device = broker.v4();
+
+            publish(device, "jobs", 1_300);
+            RawClient back = broker.client(ConnectPacket.v5("deploying").lasting(3_600));
+            back.receive();
+            publish(device, "jobs", 100);
+
+            assertThat(broker.counted(Counter.ACKS_WITHHELD)).isZero();
+            assertThat(back.receive(1_399).getLast().text()).isEqualTo("99");
+        }
+    }
+
+    @Test
+    void withNoMemberOnlinePublishersAreSlowedNearTheLimit() {
+        try (TestBroker broker =
+                TestBroker.start(
+                        "sharing.backlog.max-messages=100", "sharing.backlog.high-water=10")) {
+            abandon(broker, "gone", "$share/pool/jobs");
+            RawClient device = broker.v5();
+            publish(device, "jobs", 89);
+
+            device.send(PublishPacket.of("jobs", "x").qos(1, 1)).ping();
+
+            assertThat(broker.counted(Counter.ACKS_WITHHELD)).isOne();
+            broker.client(ConnectPacket.v5("gone").lasting(3_600)).receive(90);
+            device.expect(Type.PUBACK, 1);
+        }
+    }
+
+    @Test
+    void slowedPublishersAreReleasedWhenTheLastMemberGoesOffline() {
+        try (TestBroker broker =
+                TestBroker.start("sharing.backlog.high-water=4", "sharing.backlog.slow-limit=1h")) {
+            RawClient member =
+                    broker.client(
+                            ConnectPacket.v5("w").lasting(3_600).with(Property.RECEIVE_MAXIMUM, 1));
+            member.subscribe("$share/pool/jobs", 1);
+            RawClient device = broker.v5();
+            publish(device, "jobs", 4);
+            device.send(PublishPacket.of("jobs", "x").qos(1, 1)).ping();
+            assertThat(broker.counted(Counter.ACKS_WITHHELD)).isOne();
+
+            member.leave();
+
+            device.expect(Type.PUBACK, 1);
+        }
+    }
+
+    private static void abandon(TestBroker broker, String clientId, String filter) {
+        RawClient client = broker.client(ConnectPacket.v5(clientId).lasting(3_600));
+        client.subscribe(filter, 1);
+        client.leave();
+    }
+
+    private static PublishPacket large(String topic, int id) {
+        return PublishPacket.of(topic, "").payload(LARGE).qos(1, id);
+    }
+
+    private static List<String> publish(RawClient publisher, String topic, int count) {
+        List<String> payloads = IntStream.range(0, count).mapToObj(Integer::toString).toList();
+        payloads.forEach(payload -> publisher.publish(topic, payload, 1));
+        return payloads;
+    }
+}
