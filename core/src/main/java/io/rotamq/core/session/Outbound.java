@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Hold;
@@ -51,6 +52,9 @@ final class Outbound {
 
     /** Set while the client is away and the group may give the message to another member. */
     @Nullable Offer offer;
+
+/** Set if the message comes from the source of a group. */
+@Nullable DeliveryListener listener;
 
     /** Neighbours in the order of first sending; owned by {@link Inflight}. */
     @Nullable Outbound previous;

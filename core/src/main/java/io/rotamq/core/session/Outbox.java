@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
@@ -66,7 +67,9 @@ final class Outbox {
         this.failures = new FailedDeliveries(session, port, inflight, counts);
     }
 
-    Window window() {
+    SourceDeliveries sourceDeliveries() { return new SourceDeliveries(session, port, this, wire); }
+
+Window window() {
         return credit.window();
     }
 
@@ -101,7 +104,7 @@ final class Outbox {
         if (underWay > 0 && !groups.isEmpty()) {
             fences.add(new Fence(port, groups, window().epoch(), underWay));
         }
-        failures.connectionEnded(leftovers);
+        failures.connectionEnded(leftovers); SourceDeliveries.connectionEnded(state);
     }
 
     /** Before anything is given back and others are chosen; to be lifted after both. */
@@ -287,7 +290,7 @@ final class Outbox {
     private void finish(Change.Finished finished, ReasonCode reasonCode) {
         state.execute(finished);
         Outbound outbound = finished.outbound();
-        count(outbound, reasonCode);
+        if (outbound.listener == null) { count(outbound, reasonCode); } else { outbound.listener.settled(reasonCode.isError() ? DeliveryListener.Outcome.REJECTED : DeliveryListener.Outcome.ACKNOWLEDGED); }
         if (wire.isWronglyBlocked()) {
             session.writable();
         }

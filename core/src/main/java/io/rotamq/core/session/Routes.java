@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.share.Route;
+import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingSettings;
@@ -38,7 +40,7 @@ public final class Routes {
     /** By identity; written with the lock of the trie, so that a group and its route agree. */
     private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
 
-    private final int shards;
+    private final int shards; private final GroupSources sources = new GroupSources();
     private final FailureCounts failures = new FailureCounts();
     private volatile GroupRules rules;
 
@@ -83,7 +85,10 @@ public final class Routes {
         return trie.epoch();
     }
 
-    public int groups() {
+    /** The groups that are durable subscriptions. */
+public GroupSources sources() { return sources; }
+
+public int groups() {
         return groups.size();
     }
 
@@ -136,7 +141,7 @@ public final class Routes {
     /** Makes the session a member, creating the group with its first one. */
     Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
         Member member = admit(filter, session, grant, keys, made -> made.group().join(made));
-        announcer.present(member);
+        announcer.present(member); sources.membersChanged(member.group().toString());
         return member;
     }
 
@@ -162,7 +167,7 @@ public final class Routes {
 
     /** Its connection came or went, or its client subscribed again. */
     void changed(Member member) {
-        announcer.present(member);
+        announcer.present(member); sources.membersChanged(member.group().toString());
     }
 
     /** How the group behaves, or would behave. */
@@ -228,7 +233,7 @@ public final class Routes {
                     return route == null || entry == null ? route : route.without(entry);
                 });
         if (member.recipient().isLocal()) {
-            announcer.left(member);
+            announcer.left(member); sources.membersChanged(group.toString());
         }
         return last[0];
     }

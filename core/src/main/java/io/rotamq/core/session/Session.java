@@ -148,7 +148,9 @@ public final class Session implements Recipient, LogSubject {
         return clientId;
     }
 
-    public Footprint footprint() {
+    public SourceDeliveries sourceDeliveries() { return outbox.sourceDeliveries(); }
+
+public Footprint footprint() {
         return footprint;
     }
 

@@ -258,7 +258,7 @@ final class Wire {
         return message.expires() ? message.remainingExpiry(port.now()) : -1;
     }
 
-    private void transmit(Connection to, Outbound outbound, boolean dup) {
+    void transmit(Connection to, Outbound outbound, boolean dup) {
         outbound.sent = true;
         Message message = outbound.message;
         to.publish(
