@@ -285,6 +285,13 @@ public final class Node {
         return true;
     }
 
+    /** Checks all sessions against the current users and rules; any thread. */
+    public void reauthorize() {
+        for (Shard shard : shards) {
+            shard.execute(shard.lifecycle()::reauthorize);
+        }
+    }
+
     /** Sum over all shards. */
     public long total(Counter counter) {
         return sum(meter -> meter.value(counter));

@@ -7,6 +7,7 @@ import io.rotamq.core.connection.Connections;
 import io.rotamq.core.connection.SubscribeHandler;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Stored;
+import io.rotamq.core.lifecycle.SessionAuthorization;
 import io.rotamq.core.lifecycle.SessionFactory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.lifecycle.WillScheduler;
@@ -103,12 +104,15 @@ public final class Shard {
                         loop, node.retainedStore(), cluster == null ? null : cluster.retained());
         this.pipeline = newPipeline(dispatcher);
         this.deadLetters = new DeadLetterPublisher(pipeline, meter);
+        SessionAuthorization authorization =
+                new SessionAuthorization(meter, ports.authenticator(), ports.authorizer());
         this.lifecycle =
                 new SessionLifecycle(
                         loop,
                         node.directory(),
                         new SessionFactory(port, routes, plain, node.sessionMemory()),
-                        new WillScheduler(loop, pipeline));
+                        new WillScheduler(loop, pipeline, authorization),
+                        authorization);
         this.connections = newConnections(ports);
     }
 

@@ -1,8 +1,12 @@
 package io.rotamq.core;
 
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.SessionlessPublish;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
 
 /**
  * Messages that are published for somebody who is no MQTT client, such as a caller over HTTP: they
@@ -12,6 +16,8 @@ import io.rotamq.mqtt.Publish;
 public final class Submissions {
     /** As which client all of them are published. */
     public static final String CLIENT_ID = "$http";
+
+    private static final LogSubject SUBJECT = LogSubject.of("client", CLIENT_ID);
 
     private final Node node;
     private final Publisher[] publishers;
@@ -31,6 +37,26 @@ public final class Submissions {
     public void submit(Publish publish, Answer answer) {
         int index = Math.floorMod(publish.topic().hashCode(), publishers.length);
         Shard shard = node.shard(index);
-        shard.execute(() -> shard.submit(publish, publishers[index], answer));
+        shard.execute(() -> submit(shard, publish, answer));
+    }
+
+    private void submit(Shard shard, Publish publish, Answer answer) {
+        ReasonCode code =
+                ControlCharacterPolicy.refusal(
+                        node.settings(), publish.topic(), publish.properties());
+        if (code != null) {
+            shard.meter()
+                    .refusePublish(
+                            DropReason.CONTROL_CHARACTERS,
+                            code,
+                            SUBJECT,
+                            ControlCharacterPolicy.REASON + ": " + publish.topic());
+            answer.forbidden(ControlCharacterPolicy.REASON);
+            return;
+        }
+        if (publish.topic().hasControlCharacters()) {
+            shard.meter().event(ControlCharacterPolicy.ALLOWED, SUBJECT, publish.topic());
+        }
+        shard.submit(publish, publishers[shard.index()], answer);
     }
 }

@@ -49,6 +49,8 @@ public final class ClusterClient implements Connection {
     /** Whether it answers PUBREC and PUBREL. */
     public boolean completing = true;
 
+    public @Nullable String username;
+
     private final Node node;
     private final String id;
     private final Deque<Received> unacknowledged = new ArrayDeque<>();
@@ -84,7 +86,8 @@ public final class ClusterClient implements Connection {
                         null,
                         List.of());
         client.receive(
-                new Connect(ProtocolVersion.MQTT_5, id, clean, 0, properties, will, null, null));
+                new Connect(
+                        ProtocolVersion.MQTT_5, id, clean, 0, properties, will, username, null));
         return this;
     }
 

@@ -48,6 +48,9 @@ public final class ClusterWorld {
     /** Rules that nodes have before they hear the registry. */
     public final Map<String, List<Rule>> earlierRules = new HashMap<>();
 
+    /** For the nodes that start from now on. */
+    public Authorizer authorizer = Authorizer.ALLOW_ALL;
+
     private long now = 1;
     private long processes;
 
@@ -92,13 +95,7 @@ public final class ClusterWorld {
             this.store = store;
             long incarnation = ++processes;
             registry = registries.join(name);
-            Ports ports =
-                    new Ports(
-                            this,
-                            awake::set,
-                            Authenticator.ACCEPT_ALL,
-                            Authorizer.ALLOW_ALL,
-                            store);
+            Ports ports = new Ports(this, awake::set, Authenticator.ACCEPT_ALL, authorizer, store);
             CoreSettings defaults = CoreSettings.defaults(shards);
             CoreSettings settings =
                     new CoreSettings(

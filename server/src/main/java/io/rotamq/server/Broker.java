@@ -90,6 +90,7 @@ public final class Broker implements RunningBroker {
             ReloadableSecurity access = ReloadableSecurity.open(configuration.security());
             Broker broker = start(configuration, access.security(), opener);
             broker.access = access;
+            access.watch(broker.node::reauthorize);
             return broker;
         } catch (IOException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);

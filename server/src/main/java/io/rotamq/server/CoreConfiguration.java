@@ -17,7 +17,14 @@ final class CoreConfiguration {
                 protocol(configuration),
                 limits(configuration),
                 sessions(configuration.sessions()),
-                sharing(configuration.sharing()));
+                sharing(configuration.sharing()),
+                tolerance(configuration.mqtt()));
+    }
+
+    private static CoreSettings.Tolerance tolerance(ProtocolSettings mqtt) {
+        return new CoreSettings.Tolerance(
+                mqtt.receiveMaximumOverrun() == ProtocolSettings.ReceiveMaximumOverrun.SLOW,
+                mqtt.controlCharacters() == ProtocolSettings.ControlCharacters.REFUSE);
     }
 
     private static CoreSettings.Protocol protocol(Configuration configuration) {

@@ -37,7 +37,11 @@ class MosquittoPoolTest {
     }
 
     private Program member(String id) {
-        String command = "mosquitto_sub -h 127.0.0.1 -c -q 1 -t $share/pool/jobs/# -p " + broker.port() + " -i " + id;
+        String command =
+                "mosquitto_sub -h 127.0.0.1 -c -q 1 -t $share/pool/jobs/# -p "
+                        + broker.port()
+                        + " -i "
+                        + id;
         return new Program(
                 List.of(command.split(" ", -1)),
                 line -> line.startsWith("job ") && handled.add(line));

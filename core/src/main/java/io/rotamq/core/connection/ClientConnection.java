@@ -6,6 +6,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Brake;
 import io.rotamq.mqtt.Auth;
@@ -303,6 +304,9 @@ public final class ClientConnection implements AttachedClient {
 
     @Override
     public void disconnect(ReasonCode reasonCode, String reason) {
+        if (state != null && !closed && reasonCode != ReasonCode.SERVER_SHUTTING_DOWN) {
+            loop.meter().refuse(Operation.CONNECTION, reasonCode, state.identity, reason);
+        }
         sendDisconnect(reasonCode, reason);
         close();
     }

@@ -3,6 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.core.lifecycle.Login;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
@@ -10,7 +11,9 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.BadConnectException;
@@ -23,12 +26,15 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UnsupportedVersionException;
 import io.rotamq.mqtt.Will;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a CONNECT to its CONNACK: validate, authenticate, locate the session, open it, commit.
  * Owned by one shard.
  */
 public final class ConnectHandler {
+    private static final EventType TIMEOUT = EventType.warning("connect_timeout");
     private static final String MIGRATING =
             "the session is on its way from another node: connect again";
 
@@ -60,6 +66,11 @@ public final class ConnectHandler {
             return;
         }
         ConnectionInfo info = client.transport().info();
+        // Read first, so that a password change in between invalidates the login.
+        long version =
+                connect.username() == null
+                        ? 0
+                        : authenticator.credentialVersion(connect.username());
         if (authenticator.authenticate(connect, info)
                 instanceof Authenticator.Result.Refused(var code, var reason)) {
             refuse(connect, client, code, reason);
@@ -71,30 +82,55 @@ public final class ConnectHandler {
         Will will = connect.will();
         String denial =
                 will == null ? null : TopicPermissions.denial(authorizer, identity, will.topic());
-        if (denial != null) {
+        // A bridge sets this will unasked; an ACL that omits it must not lock the bridge out.
+        if (will != null
+                && denial != null
+                && !TopicPermissions.isBridgeState(identity, will.topic())) {
             refuse(connect, client, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
             return;
         }
+        Login login = new Login(identity, version);
+        Connect admitted = withWill(connect, denial == null ? will : null);
         int shard = directory.claim(clientId, loop.index());
         ClusterSessions cluster = sessions.cluster();
         if (shard != loop.index()) {
             client.closed();
             client.transport().moveTo(shard, connect);
         } else if (cluster == null || cluster.owns(clientId)) {
-            open(connect, identity, client, false);
+            open(admitted, login, client, false);
         } else {
-            acquire(cluster, connect, identity, client);
+            acquire(cluster, admitted, login, client);
         }
     }
 
+    /** The will records its user, to be authorised again when it is due. */
+    private static Connect withWill(Connect connect, @Nullable Will will) {
+        String user = Objects.requireNonNullElse(connect.username(), "");
+        return new Connect(
+                connect.version(),
+                connect.clientId(),
+                connect.cleanStart(),
+                connect.keepAlive(),
+                connect.properties(),
+                will == null ? null : will.withUsername(user),
+                connect.username(),
+                connect.password());
+    }
+
     private void acquire(
-            ClusterSessions cluster, Connect connect, Identity identity, ClientConnection client) {
+            ClusterSessions cluster, Connect connect, Login login, ClientConnection client) {
         AcquireCallback callback =
                 new AcquireCallback() {
                     @Override
                     public void acquired() {
-                        if (!client.isClosed()) {
-                            open(connect, identity, client, true);
+                        if (client.isClosed()) {
+                            return;
+                        }
+                        String revocation = login.revocation(authenticator);
+                        if (revocation == null) {
+                            open(connect, login, client, true);
+                        } else {
+                            refuse(connect, client, ReasonCode.NOT_AUTHORIZED, revocation);
                         }
                     }
 
@@ -108,7 +144,7 @@ public final class ConnectHandler {
         client.bufferInput();
         client.startConnectTimeout(() -> callback.refused(MIGRATING));
         cluster.acquire(
-                identity.clientId(),
+                login.identity().clientId(),
                 policy.expiry(connect),
                 connect.will(),
                 connect.cleanStart(),
@@ -116,9 +152,8 @@ public final class ConnectHandler {
     }
 
     /** With {@code acquired}, the session may just have arrived, and be uncommitted. */
-    private void open(
-            Connect connect, Identity identity, ClientConnection client, boolean acquired) {
-        String clientId = identity.clientId();
+    private void open(Connect connect, Login login, ClientConnection client, boolean acquired) {
+        String clientId = login.identity().clientId();
         long since = loop.storage().written();
         long expiry = policy.expiry(connect);
         boolean isNew = connect.cleanStart() || sessions.find(clientId) == null;
@@ -132,7 +167,7 @@ public final class ConnectHandler {
             return;
         }
         SessionLifecycle.Opened opened =
-                sessions.open(clientId, connect.cleanStart(), connect.will(), client);
+                sessions.open(login, connect.cleanStart(), connect.will(), client);
         if (opened == null) {
             refuse(connect, client, noRoom, "the sessions take as much memory as they may");
             return;
@@ -149,7 +184,7 @@ public final class ConnectHandler {
                         aliases,
                         asked.requestProblemInformation());
         sessions.connected(opened.entry(), expiry, connect.will());
-        client.attach(new ConnectionState(connect, opened.entry(), identity));
+        client.attach(new ConnectionState(connect, opened.entry(), login.identity()));
         Connack connack = policy.connack(connect, opened);
         if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {
             acceptAfterCommit(connect, connack, client);
@@ -172,7 +207,8 @@ public final class ConnectHandler {
                     @Override
                     public void failed() {
                         if (!client.isClosed()) {
-                            sendRefusal(
+                            refuse(
+                                    connect,
                                     client,
                                     ReasonCode.SERVER_UNAVAILABLE,
                                     "the broker cannot store sessions");
@@ -194,6 +230,8 @@ public final class ConnectHandler {
     /** Undecodable input before a session is open; answered if the client's version allows. */
     void malformed(MqttException e, ClientConnection client) {
         loop.meter().count(Counter.PROTOCOL_ERRORS);
+        loop.meter()
+                .refuse(Operation.CONNECT, e.reasonCode(), unidentified(client), e.getMessage());
         ProtocolVersion version =
                 switch (e) {
                     case UnsupportedVersionException unsupported -> unsupported.answerVersion();
@@ -208,7 +246,25 @@ public final class ConnectHandler {
         }
     }
 
+    /** No CONNECT arrived in time, or its password is still being checked. */
+    void timedOut(ClientConnection client) {
+        loop.meter()
+                .event(
+                        TIMEOUT,
+                        unidentified(client),
+                        "no CONNECT, or its password not yet checked, within"
+                                + " limits.connect-timeout");
+        client.close();
+    }
+
+    private static Identity unidentified(ClientConnection client) {
+        return new Identity("", null, client.transport().info());
+    }
+
     private void refuse(Connect connect, ClientConnection client, ReasonCode code, String reason) {
+        Identity claimed =
+                new Identity(connect.clientId(), connect.username(), client.transport().info());
+        loop.meter().refuse(Operation.CONNECT, code, claimed, reason);
         client.transport()
                 .established(connect.version(), connect.properties().maximumPacketSize(), 0, true);
         sendRefusal(client, code, reason);

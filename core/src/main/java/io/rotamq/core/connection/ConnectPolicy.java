@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a CONNECT against the settings, and derives the terms that the CONNACK announces. */
 final class ConnectPolicy {
+    /** Bytes of a successful MQTT 5 CONNACK with only the properties that are always sent. */
+    private static final int SMALLEST_CONNACK = 16;
+
     private final CoreSettings settings;
 
     ConnectPolicy(CoreSettings settings) {
@@ -40,12 +44,34 @@ final class ConnectPolicy {
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
                     "an empty client identifier needs a clean session");
         }
+        if (connect.properties().maximumPacketSize() < SMALLEST_CONNACK) {
+            return new Refusal(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "CONNACK exceeds the client's Maximum Packet Size");
+        }
+        ReasonCode ofCharacters = checkCharacters(connect);
+        if (ofCharacters != null) {
+            return new Refusal(ofCharacters, ControlCharacterPolicy.REASON);
+        }
         Refusal ofName = checkName(connect.clientId(), protocol);
         if (ofName != null) {
             return ofName;
         }
         Will will = connect.will();
         return will == null ? null : check(will, protocol);
+    }
+
+    private @Nullable ReasonCode checkCharacters(Connect connect) {
+        if (ControlCharacterPolicy.refuses(settings, connect.clientId())) {
+            return ReasonCode.CLIENT_IDENTIFIER_NOT_VALID;
+        }
+        if (ControlCharacterPolicy.refuses(settings, connect.username())) {
+            return ReasonCode.BAD_USER_NAME_OR_PASSWORD;
+        }
+        Will will = connect.will();
+        return will == null
+                ? null
+                : ControlCharacterPolicy.refusal(settings, will.topic(), will.properties());
     }
 
     private @Nullable Refusal checkName(String clientId, CoreSettings.Protocol protocol) {

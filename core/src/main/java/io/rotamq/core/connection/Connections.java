@@ -46,7 +46,7 @@ public final class Connections {
                 new ClientConnection(transport, loop, this, sessions, connects, subscribes);
         open.add(client);
         loop.meter().count(Counter.CONNECTIONS_OPENED);
-        client.startConnectTimeout(client::close);
+        client.startConnectTimeout(() -> connects.timedOut(client));
         return client;
     }
 

@@ -6,6 +6,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.publish.AckQueue;
+import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult.Accepted;
@@ -74,7 +75,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (publish.qos() > 0 && !takeQuota(publish)) {
             client.violation(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
-                    "more unfinished publishes than the Receive Maximum of " + receiveMaximum());
+                    "more unfinished publishes than the Receive Maximum of "
+                            + receiveMaximum()
+                            + " (mqtt.receive-maximum-overrun: slow would accept them)");
             return;
         }
         if (publish.qos() == 2 && peer.session().state().owns(publish.packetId())) {
@@ -83,10 +86,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
         loop.meter().count(Counter.PUBLISHES_RECEIVED);
         loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
-        String denial = TopicPermissions.denial(authorizer, peer.identity, publish.topic());
-        if (denial != null) {
-            loop.meter().drop(DropReason.NOT_AUTHORIZED);
-            reject(publish, ReasonCode.NOT_AUTHORIZED, denial);
+        if (!admit(publish)) {
             return;
         }
         boolean storesPacketId = publish.qos() == 2 && peer.session().isDurable();
@@ -125,6 +125,36 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         return true;
     }
 
+    /** Checks permission and characters; false if the publish was rejected. */
+    private boolean admit(Publish publish) {
+        String denial = TopicPermissions.denial(authorizer, peer.identity, publish.topic());
+        if (denial != null) {
+            report(publish, DropReason.NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, denial);
+            reject(publish, ReasonCode.NOT_AUTHORIZED, denial);
+            return false;
+        }
+        ReasonCode code =
+                ControlCharacterPolicy.refusal(
+                        loop.settings(), publish.topic(), publish.properties());
+        if (code != null) {
+            report(publish, DropReason.CONTROL_CHARACTERS, code, ControlCharacterPolicy.REASON);
+            reject(publish, code, ControlCharacterPolicy.REASON);
+            return false;
+        }
+        if (publish.topic().hasControlCharacters()) {
+            loop.meter().event(ControlCharacterPolicy.ALLOWED, peer.session(), publish.topic());
+        }
+        return true;
+    }
+
+    private void report(Publish publish, DropReason drop, ReasonCode code, String reason) {
+        loop.meter().refusePublish(drop, code, peer.identity, reason + ": " + publish.topic());
+    }
+
+    private boolean enforcesReceiveMaximum() {
+        return peer.isV5() && !loop.settings().tolerance().slowOnOverrun();
+    }
+
     private int receiveMaximum() {
         return loop.settings().protocol().receiveMaximum();
     }
@@ -134,7 +164,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (publish.qos() == 2 && exchanges.get(publish.packetId())) {
             return true;
         }
-        if (peer.isV5() && unfinished >= receiveMaximum()) {
+        if (unfinished >= receiveMaximum() && enforcesReceiveMaximum()) {
             return false;
         }
         unfinished++;
@@ -189,7 +219,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     private void refused(Publish publish, Refused refused) {
-        loop.meter().drop(refused.dropReason());
+        report(publish, refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, refused.reason());
         if (refused.dropReason() == DropReason.STORAGE && publish.qos() > 0 && !peer.isV5()) {
             // It must be neither acknowledged nor left unanswered.
             client.disconnect(ReasonCode.QUOTA_EXCEEDED, refused.reason());
@@ -231,8 +261,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             loop.meter().count(Counter.ACKS_WITHHELD);
             throttled.add(this);
         }
-        // MQTT 3 has no Receive Maximum to bound the withheld acknowledgements.
-        if (acks.size() >= receiveMaximum() && !peer.isV5() && onlyPublishes()) {
+        // MQTT 3 has no Receive Maximum, and an MQTT 5 client is only paused once it overruns it.
+        int limit = peer.isV5() ? receiveMaximum() + 1 : receiveMaximum();
+        if (acks.size() >= limit && !enforcesReceiveMaximum() && onlyPublishes()) {
             client.pauseReading();
         } else if (acks.size() > LAST_IDENTIFIER) {
             client.violation(
@@ -286,8 +317,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** The store failed before the commit. An MQTT 3 client can only be disconnected. */
     private void sendFailure(Packet packet) {
-        loop.meter().drop(DropReason.STORAGE);
         String reason = Refused.STORE_FAILED.reason();
+        loop.meter()
+                .refusePublish(
+                        DropReason.STORAGE, ReasonCode.UNSPECIFIED_ERROR, peer.identity, reason);
         if (!peer.isV5()) {
             client.disconnect(ReasonCode.UNSPECIFIED_ERROR, reason);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {

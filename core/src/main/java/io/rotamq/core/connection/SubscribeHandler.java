@@ -7,6 +7,8 @@ import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.Operation;
+import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.session.Session;
@@ -84,9 +86,22 @@ public final class SubscribeHandler {
                         case Granted(var filter) when filter.isShared() ->
                                 join(filter, request, subscribe.subscriptionId(), peer, keys);
                         case Granted(var filter) ->
-                                grant(filter, request, subscribe.subscriptionId(), peer, replays);
+                                grant(
+                                        filter,
+                                        plainOptions(request, client),
+                                        subscribe.subscriptionId(),
+                                        peer,
+                                        replays);
                     };
             codes.add(answer.code());
+            if (answer.code().isError()) {
+                loop.meter()
+                        .refuse(
+                                Operation.SUBSCRIBE,
+                                answer.code(),
+                                peer.identity,
+                                answer.problem() + ": " + request.filter());
+            }
             problem = problem == null ? answer.problem() : problem;
         }
         Details details = problem == null ? Details.NONE : Details.reason(problem);
@@ -221,6 +236,9 @@ public final class SubscribeHandler {
                     ReasonCode.TOPIC_FILTER_INVALID,
                     "not a valid topic filter: " + shortened(request.filter()));
         }
+        if (ControlCharacterPolicy.refuses(loop.settings(), request.filter())) {
+            return new Refused(ReasonCode.TOPIC_FILTER_INVALID, ControlCharacterPolicy.REASON);
+        }
         if (filter.isShared() && !loop.settings().sharing().enabled()) {
             return new Refused(
                     ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED,
@@ -240,7 +258,7 @@ public final class SubscribeHandler {
         if (session.isDurable() && !loop.storage().canStore()) {
             return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
         }
-        Decision decision = authorizer.subscribe(peer.identity, filter.filter());
+        Decision decision = authorizer.subscribeOrJoin(peer.identity, filter);
         if (decision instanceof Decision.Denied(var reason)) {
             return new Refused(ReasonCode.NOT_AUTHORIZED, reason);
         }
@@ -291,6 +309,14 @@ public final class SubscribeHandler {
                 yield new Answer(ReasonCode.QUOTA_EXCEEDED, reason);
             }
         };
+    }
+
+    /** An MQTT 3 bridge cannot ask for No Local, without which its messages would loop. */
+    private static SubscribeRequest plainOptions(
+            SubscribeRequest request, ClientConnection client) {
+        return client.transport().isBridge()
+                ? new SubscribeRequest(request.filter(), request.qos(), true, true, 0)
+                : request;
     }
 
     private int grantedQos(SubscribeRequest request) {

@@ -22,6 +22,12 @@ public final class SessionEntry {
     /** Set during a takeover, when the client identifier must stay with this shard. */
     boolean keepsClientId;
 
+    /** See {@link Login}. */
+    long credentialVersion;
+
+    /** Set while deliveries of a revoked subscription may still be in flight. */
+    boolean checkOnDisconnect;
+
     private @Nullable Registration registration;
     private @Nullable Runnable deferredWillClaim;
     private boolean superseded;

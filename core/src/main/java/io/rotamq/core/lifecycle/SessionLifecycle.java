@@ -4,20 +4,26 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
 public final class SessionLifecycle {
+    /** Sessions and queued messages checked per task, so that a reload does not stall the loop. */
+    private static final int REAUTHORIZE_BATCH = 1_000;
+
     private final EventLoop loop;
     private final SessionDirectory directory;
     private final SessionFactory factory;
     private final WillScheduler wills;
+    private final SessionAuthorization authorization;
     private final Map<String, SessionEntry> entries = new HashMap<>();
 
     /** Per client, the number of ended sessions whose deletion is not committed. */
@@ -29,11 +35,13 @@ public final class SessionLifecycle {
             EventLoop loop,
             SessionDirectory directory,
             SessionFactory factory,
-            WillScheduler wills) {
+            WillScheduler wills,
+            SessionAuthorization authorization) {
         this.loop = loop;
         this.directory = directory;
         this.factory = factory;
         this.wills = wills;
+        this.authorization = authorization;
     }
 
     /** A client's session, and the Session Present flag of its CONNACK. */
@@ -76,11 +84,12 @@ public final class SessionLifecycle {
      * if there is no memory for the session or the will.
      */
     public @Nullable Opened open(
-            String clientId, boolean cleanStart, @Nullable Will will, AttachedClient client) {
+            Login login, boolean cleanStart, @Nullable Will will, AttachedClient client) {
+        String clientId = login.identity().clientId();
         SessionEntry previous = entries.get(clientId);
         if (previous != null) {
             previous.keepsClientId = true;
-            takeOver(previous);
+            takeOver(previous, "from " + login.identity().connection().remoteAddress());
             if (cleanStart) {
                 end(previous);
             }
@@ -108,10 +117,13 @@ public final class SessionLifecycle {
             entry.session().relocation().follows(previous.session());
         }
         entry.client = client;
+        entry.credentialVersion = login.credentialVersion();
+        entry.session().identify(login.identity());
         entry.cancelExpiry();
         entry.takePendingWill();
         if (present) {
             loop.meter().count(Counter.SESSIONS_RESUMED);
+            authorization.checkSession(entry);
         }
         return new Opened(entry, present);
     }
@@ -131,8 +143,18 @@ public final class SessionLifecycle {
 
     /** Closes the session's connection, if it has one, with "session taken over". */
     public void takeOver(SessionEntry entry) {
+        takeOver(entry, "at another node");
+    }
+
+    private void takeOver(SessionEntry entry, String where) {
         if (entry.client != null) {
             loop.meter().count(Counter.TAKEOVERS);
+            loop.meter()
+                    .refuse(
+                            Operation.CONNECTION,
+                            ReasonCode.SESSION_TAKEN_OVER,
+                            entry.session().identity(),
+                            "the same client identifier connected " + where);
             entry.client.takenOver();
         }
     }
@@ -161,6 +183,9 @@ public final class SessionLifecycle {
         } else {
             // It took over another connection, and closed before its own CONNACK.
             session.abandon();
+        }
+        if (entry.checkOnDisconnect) {
+            authorization.checkSession(entry);
         }
         session.state().away(loop.clock().wallMillis(), will);
         wills.schedule(entry, 0);
@@ -216,6 +241,7 @@ public final class SessionLifecycle {
             session.state().away(wall, entry.pendingWill);
         }
         redispatch.run();
+        authorization.checkSession(entry);
         wills.schedule(entry, elapsed);
         if (wasConnected) {
             session.state().will(entry.pendingWill);
@@ -245,6 +271,26 @@ public final class SessionLifecycle {
     public void endEvicted(SessionEntry entry) {
         entry.session().end();
         erase(entry.session());
+    }
+
+    /** Checks all sessions after the users or rules have changed. */
+    public void reauthorize() {
+        reauthorize(List.copyOf(entries.keySet()).iterator());
+    }
+
+    private void reauthorize(Iterator<String> clientIds) {
+        for (int work = 0; work < REAUTHORIZE_BATCH && clientIds.hasNext(); work++) {
+            SessionEntry entry = entries.get(clientIds.next());
+            // A session offered to another node is checked where it resumes.
+            if (entry != null && entry.custody() == SessionRecord.Custody.HERE) {
+                work += entry.session().queued();
+                authorization.checkLogin(entry);
+                authorization.checkSession(entry);
+            }
+        }
+        if (clientIds.hasNext()) {
+            loop.execute(() -> reauthorize(clientIds));
+        }
     }
 
     /** An operator removes a session. */

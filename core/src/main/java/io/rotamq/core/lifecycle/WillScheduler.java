@@ -4,6 +4,7 @@ import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
@@ -19,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 public final class WillScheduler {
     private final EventLoop loop;
     private final PublishPipeline pipeline;
+    private final SessionAuthorization authorization;
     private @Nullable ClusterSessions cluster;
 
-    public WillScheduler(EventLoop loop, PublishPipeline pipeline) {
+    public WillScheduler(
+            EventLoop loop, PublishPipeline pipeline, SessionAuthorization authorization) {
         this.loop = loop;
         this.pipeline = pipeline;
+        this.authorization = authorization;
     }
 
     void joinCluster(ClusterSessions sessions) {
@@ -100,8 +104,11 @@ public final class WillScheduler {
         }
     }
 
-    /** Every will is published through this method. */
-    public PublishResult publish(Will will, Publisher publisher) {
+    /** Every will is published through this method. Null if it is no longer authorised. */
+    public @Nullable PublishResult publish(Will will, Publisher publisher) {
+        if (!authorization.admitWill(will, publisher.clientId())) {
+            return null;
+        }
         CoreSettings.Protocol protocol = loop.settings().protocol();
         Publish publish =
                 new Publish(
@@ -116,7 +123,8 @@ public final class WillScheduler {
         loop.meter().count(Counter.WILLS_PUBLISHED);
         PublishResult result = pipeline.publishUnacknowledged(publish, publisher);
         if (result instanceof Refused refused) {
-            loop.meter().drop(refused.dropReason());
+            Identity client = Identity.offline(publisher.clientId(), will.username());
+            loop.meter().drop(refused.dropReason(), 1, client, "will for " + will.topic());
         }
         return result;
     }

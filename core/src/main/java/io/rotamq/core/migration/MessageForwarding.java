@@ -8,6 +8,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Meeting;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 
 /**
  * Forwards plain messages to a session's new owner. A moved session stays subscribed here until
@@ -149,7 +150,12 @@ final class MessageForwarding {
 
         private void drop(DropReason reason) {
             inFlight -= count;
-            loop.meter().drop(reason, count);
+            loop.meter()
+                    .drop(
+                            reason,
+                            count,
+                            LogSubject.of("client", messages.session().clientId()),
+                            "its session moved to another node");
         }
     }
 }

@@ -125,7 +125,8 @@ record OwnerRecord(
                 facts.number("will-retain", 0) != 0,
                 facts.number("will-delay", 0),
                 facts.number("will-expiry", -1),
-                bytes(facts, "will-properties"));
+                bytes(facts, "will-properties"),
+                facts.text("will-user"));
     }
 
     private static byte[] bytes(Facts facts, String name) {
@@ -150,6 +151,10 @@ record OwnerRecord(
         }
         if (isExecuted()) {
             facts.with("executor", executor);
+        }
+        if (will != null && will.username() != null) {
+            // Not part of the seal, which nodes that do not know this field must compute alike.
+            facts.with("will-user", will.username());
         }
         return (will == null ? facts : describe(will, facts)).toString();
     }

@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 
@@ -32,6 +33,22 @@ public interface Authorizer {
     /** Whether the client may be a member of a share group. */
     default Decision join(Identity client, String shareName, TopicFilter filter) {
         return subscribe(client, filter);
+    }
+
+    /** Asks {@link #subscribe} or {@link #join}, as the filter requires. */
+    default Decision subscribeOrJoin(Identity client, SubscriptionFilter filter) {
+        String shareName = filter.shareName();
+        return shareName == null
+                ? subscribe(client, filter.filter())
+                : join(client, shareName, filter.filter());
+    }
+
+    /**
+     * Whether user name and client identifier alone decide. Only then are wills and recovered
+     * sessions checked, since they have no connection.
+     */
+    default boolean decidesByName() {
+        return false;
     }
 
     /** True while there are no rules, so that existing sessions need not be checked again. */

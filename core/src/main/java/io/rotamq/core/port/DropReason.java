@@ -36,6 +36,8 @@ public enum DropReason {
     SESSION_ENDED,
     /** The publisher may not publish to the topic, or the subscriber may no longer receive it. */
     NOT_AUTHORIZED,
+    /** Refused for a control character in its topic or properties. */
+    CONTROL_CHARACTERS,
     /** The broker's memory bound is reached. */
     MEMORY,
     /** The publisher was refused because the store is nearly full, or has failed. */

@@ -86,6 +86,14 @@ public final class Meter {
         events.report(REFUSAL_EVENTS.get(i), subject, 1, detail);
     }
 
+    /** A refused publish counts both as a refusal and as a drop, but is logged once. */
+    public void refusePublish(
+            DropReason reason, ReasonCode code, LogSubject subject, String detail) {
+        int i = reason.ordinal();
+        drops.setOpaque(i, drops.getPlain(i) + 1);
+        refuse(Operation.PUBLISH, code, subject, detail);
+    }
+
     /** Logs an event that is neither a drop nor a refusal; any thread. */
     public void event(EventType type, LogSubject subject, @Nullable Object detail) {
         events.report(type, subject, 1, detail);

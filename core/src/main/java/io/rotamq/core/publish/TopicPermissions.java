@@ -16,12 +16,17 @@ public final class TopicPermissions {
 
     /** Why the client may not publish to the topic, directly or by a will; null if it may. */
     public static @Nullable String denial(Authorizer authorizer, Identity client, TopicName topic) {
-        if (isReserved(topic)) {
+        if (isReserved(topic) && !isBridgeState(client, topic)) {
             return RESERVED_TOPIC;
         }
         return authorizer.publish(client, topic) instanceof Authorizer.Decision.Denied(var reason)
                 ? reason
                 : null;
+    }
+
+    /** Whether it is the topic on which this client, as a Mosquitto bridge, reports its state. */
+    public static boolean isBridgeState(Identity client, TopicName topic) {
+        return topic.toString().equals("$SYS/broker/connection/" + client.clientId() + "/state");
     }
 
     static boolean isReserved(TopicName topic) {

@@ -5,6 +5,7 @@ import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class RetainedWriter {
             apply(message, version);
             replication.broadcast(Frame.Retained.of(message, version, loop.now()));
         } else if (!store.put(message, internal ? null : loop.storage().archive())) {
-            loop.meter().drop(DropReason.RETAINED_FULL);
+            dropped(message);
         }
     }
 
@@ -49,9 +50,14 @@ public final class RetainedWriter {
     private boolean apply(Message message, Version version) {
         RetainedStore.Outcome outcome = store.apply(message, version, loop.storage().archive());
         if (outcome == RetainedStore.Outcome.FULL) {
-            loop.meter().drop(DropReason.RETAINED_FULL);
+            dropped(message);
         }
         return outcome != RetainedStore.Outcome.STALE;
+    }
+
+    private void dropped(Message message) {
+        LogSubject publisher = LogSubject.of("client", message.publisher().clientId());
+        loop.meter().drop(DropReason.RETAINED_FULL, 1, publisher, message.topic());
     }
 
     /** Removes a bounded number of expired messages; one shard calls it every second. */

@@ -50,7 +50,8 @@ final class Memberships {
     /** Tells the groups which hold messages, here and elsewhere, that this member can take some. */
     void wantWork() {
         forEach(
-                member -> { routes.sources().creditAvailable(member.group().toString());
+                member -> {
+                    routes.sources().creditAvailable(member.group().toString());
                     if (member.group().pending() > 0) {
                         port.wantsWork(member);
                     }

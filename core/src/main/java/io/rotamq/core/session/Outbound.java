@@ -1,11 +1,11 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
+import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,8 @@ final class Outbound {
     /** Set while the client is away and the group may give the message to another member. */
     @Nullable Offer offer;
 
-/** Set if the message comes from the source of a group. */
-@Nullable DeliveryListener listener;
+    /** Set if the message comes from the source of a group. */
+    @Nullable DeliveryListener listener;
 
     /** Neighbours in the order of first sending; owned by {@link Inflight}. */
     @Nullable Outbound previous;

@@ -1,6 +1,5 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
@@ -13,6 +12,7 @@ import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Offer;
+import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Window;
@@ -67,9 +67,11 @@ final class Outbox {
         this.failures = new FailedDeliveries(session, port, inflight, counts);
     }
 
-    SourceDeliveries sourceDeliveries() { return new SourceDeliveries(session, port, this, wire); }
+    SourceDeliveries sourceDeliveries() {
+        return new SourceDeliveries(session, port, this, wire);
+    }
 
-Window window() {
+    Window window() {
         return credit.window();
     }
 
@@ -104,7 +106,8 @@ Window window() {
         if (underWay > 0 && !groups.isEmpty()) {
             fences.add(new Fence(port, groups, window().epoch(), underWay));
         }
-        failures.connectionEnded(leftovers); SourceDeliveries.connectionEnded(state);
+        failures.connectionEnded(leftovers);
+        SourceDeliveries.connectionEnded(state);
     }
 
     /** Before anything is given back and others are chosen; to be lifted after both. */
@@ -290,7 +293,14 @@ Window window() {
     private void finish(Change.Finished finished, ReasonCode reasonCode) {
         state.execute(finished);
         Outbound outbound = finished.outbound();
-        if (outbound.listener == null) { count(outbound, reasonCode); } else { outbound.listener.settled(reasonCode.isError() ? DeliveryListener.Outcome.REJECTED : DeliveryListener.Outcome.ACKNOWLEDGED); }
+        if (outbound.listener == null) {
+            count(outbound, reasonCode);
+        } else {
+            outbound.listener.settled(
+                    reasonCode.isError()
+                            ? DeliveryListener.Outcome.REJECTED
+                            : DeliveryListener.Outcome.ACKNOWLEDGED);
+        }
         if (wire.isWronglyBlocked()) {
             session.writable();
         }

@@ -1,7 +1,5 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.share.Route;
-import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingSettings;
@@ -10,6 +8,8 @@ import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.LaneKeeper;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Route;
+import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
@@ -40,7 +40,8 @@ public final class Routes {
     /** By identity; written with the lock of the trie, so that a group and its route agree. */
     private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
 
-    private final int shards; private final GroupSources sources = new GroupSources();
+    private final int shards;
+    private final GroupSources sources = new GroupSources();
     private final FailureCounts failures = new FailureCounts();
     private volatile GroupRules rules;
 
@@ -86,9 +87,11 @@ public final class Routes {
     }
 
     /** The groups that are durable subscriptions. */
-public GroupSources sources() { return sources; }
+    public GroupSources sources() {
+        return sources;
+    }
 
-public int groups() {
+    public int groups() {
         return groups.size();
     }
 
@@ -141,7 +144,8 @@ public int groups() {
     /** Makes the session a member, creating the group with its first one. */
     Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
         Member member = admit(filter, session, grant, keys, made -> made.group().join(made));
-        announcer.present(member); sources.membersChanged(member.group().toString());
+        announcer.present(member);
+        sources.membersChanged(member.group().toString());
         return member;
     }
 
@@ -167,7 +171,8 @@ public int groups() {
 
     /** Its connection came or went, or its client subscribed again. */
     void changed(Member member) {
-        announcer.present(member); sources.membersChanged(member.group().toString());
+        announcer.present(member);
+        sources.membersChanged(member.group().toString());
     }
 
     /** How the group behaves, or would behave. */
@@ -233,7 +238,8 @@ public int groups() {
                     return route == null || entry == null ? route : route.without(entry);
                 });
         if (member.recipient().isLocal()) {
-            announcer.left(member); sources.membersChanged(group.toString());
+            announcer.left(member);
+            sources.membersChanged(group.toString());
         }
         return last[0];
     }

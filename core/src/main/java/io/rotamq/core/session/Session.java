@@ -148,9 +148,11 @@ public final class Session implements Recipient, LogSubject {
         return clientId;
     }
 
-    public SourceDeliveries sourceDeliveries() { return outbox.sourceDeliveries(); }
+    public SourceDeliveries sourceDeliveries() {
+        return outbox.sourceDeliveries();
+    }
 
-public Footprint footprint() {
+    public Footprint footprint() {
         return footprint;
     }
 

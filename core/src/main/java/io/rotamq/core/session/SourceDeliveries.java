@@ -2,59 +2,90 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.source.DeliveryListener;
-import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.session.SendQueue.Waiting;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.source.DeliveryListener.Outcome;
+import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.core.session.SendQueue.Waiting;
-import io.rotamq.core.source.DeliveryListener.Outcome;
 
 /**
  * Sends messages that a group's source keeps itself. They use the session's window and packet
  * identifiers, but are never stored, queued or resent. Used on the session's shard.
  */
 public final class SourceDeliveries {
-private final Session session;
-private final SessionPort port;
-private final SessionState state;
-private final Outbox outbox;
-private final Wire wire;
+    private final Session session;
+    private final SessionPort port;
+    private final SessionState state;
+    private final Outbox outbox;
+    private final Wire wire;
 
-SourceDeliveries(Session session, SessionPort port, Outbox outbox, Wire wire) { this.session = session; this.port = port; this.state = session.state(); this.outbox = outbox; this.wire = wire; }
+    SourceDeliveries(Session session, SessionPort port, Outbox outbox, Wire wire) {
+        this.session = session;
+        this.port = port;
+        this.state = session.state();
+        this.outbox = outbox;
+        this.wire = wire;
+    }
 
-/** Uses a credit that was claimed under {@code epoch}, whatever the granted QoS. */
-public void deliver(Member member, long epoch, Message message, DeliveryListener listener) {
-Connection to = wire.connection();
-Grant grant = member.grant();
-if (to == null || member.hasLeft() || epoch != session.window().epoch()) { settle(epoch, listener, Outcome.UNSENT); return; }
-if (!session.fits(message, grant)) { settle(epoch, listener, Outcome.TOO_LARGE); return; }
-member.tally().countDelivered();
-Waiting waiting = new Waiting(message, grant, null, null, null);
-if (waiting.qos() == 0) { wire.transmit(to, new Outbound(waiting, null, 0, false), false); settle(epoch, listener, Outcome.ACKNOWLEDGED); return; }
-Outbound outbound = new Outbound(waiting, null, state.inflight.nextId(), false);
-outbound.listener = listener;
-state.execute(new Change.Sent(outbound, null, false));
-wire.transmit(to, outbound, false);
-}
+    /** Uses a credit that was claimed under {@code epoch}, whatever the granted QoS. */
+    public void deliver(Member member, long epoch, Message message, DeliveryListener listener) {
+        Connection to = wire.connection();
+        Grant grant = member.grant();
+        if (to == null || member.hasLeft() || epoch != session.window().epoch()) {
+            settle(epoch, listener, Outcome.UNSENT);
+            return;
+        }
+        if (!session.fits(message, grant)) {
+            settle(epoch, listener, Outcome.TOO_LARGE);
+            return;
+        }
+        member.tally().countDelivered();
+        Waiting waiting = new Waiting(message, grant, null, null, null);
+        if (waiting.qos() == 0) {
+            wire.transmit(to, new Outbound(waiting, null, 0, false), false);
+            settle(epoch, listener, Outcome.ACKNOWLEDGED);
+            return;
+        }
+        Outbound outbound = new Outbound(waiting, null, state.inflight.nextId(), false);
+        outbound.listener = listener;
+        state.execute(new Change.Sent(outbound, null, false));
+        wire.transmit(to, outbound, false);
+    }
 
-/** Closes the connection of that epoch, if it is still the current one. */
-public void disconnect(long epoch, String reason) {
-if (session.isOnline() && epoch == session.window().epoch()) { port.meter().count(Counter.ACK_TIMEOUTS); port.disconnect(session, ReasonCode.QUOTA_EXCEEDED, reason); }
-}
+    /** Closes the connection of that epoch, if it is still the current one. */
+    public void disconnect(long epoch, String reason) {
+        if (session.isOnline() && epoch == session.window().epoch()) {
+            port.meter().count(Counter.ACK_TIMEOUTS);
+            port.disconnect(session, ReasonCode.QUOTA_EXCEEDED, reason);
+        }
+    }
 
-/** Whether the client has yet to acknowledge a message that the group itself gave to the member. */
-public boolean hasGroupDeliveries(Member member) {
-for (Outbound o = state.inflight.first(); o != null; o = o.next) { if (o.member == member) { return true; } }
-return false;
-}
+    /**
+     * Whether the client has yet to acknowledge a message that the group itself gave to the member.
+     */
+    public boolean hasGroupDeliveries(Member member) {
+        for (Outbound o = state.inflight.first(); o != null; o = o.next) {
+            if (o.member == member) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-static void connectionEnded(SessionState state) {
-for (Outbound o = state.inflight.first(); o != null; o = o.next) {
-DeliveryListener listener = o.listener;
-if (listener != null) { state.execute(new Change.Finished(o, Change.Fate.OVER)); listener.settled(Outcome.LOST); }
-}
-}
+    static void connectionEnded(SessionState state) {
+        for (Outbound o = state.inflight.first(); o != null; o = o.next) {
+            DeliveryListener listener = o.listener;
+            if (listener != null) {
+                state.execute(new Change.Finished(o, Change.Fate.OVER));
+                listener.settled(Outcome.LOST);
+            }
+        }
+    }
 
-private void settle(long epoch, DeliveryListener listener, Outcome outcome) { listener.settled(outcome); outbox.unclaim(epoch); }
+    private void settle(long epoch, DeliveryListener listener, Outcome outcome) {
+        listener.settled(outcome);
+        outbox.unclaim(epoch);
+    }
 }

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.core.Client;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
@@ -322,15 +323,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     /** A reply cannot be encoded for the client, which would wait for it for ever. */
     void unsendable(Packet reply) {
         String name = reply.getClass().getSimpleName().toUpperCase(Locale.ROOT);
+        MqttException tooLarge =
+                MqttException.tooLarge(name + " exceeds the client's Maximum Packet Size");
         // Later, because the core is calling and is not re-entrant.
-        loop.executor()
-                .execute(
-                        () ->
-                                refuse(
-                                        MqttException.tooLarge(
-                                                name
-                                                        + " exceeds the client's Maximum Packet"
-                                                        + " Size")));
+        loop.executor().execute(() -> refuse(tooLarge));
+        if (reply instanceof Connack) {
+            connection.close(); // no other packet may come first [MQTT-3.2.0-1]
+        }
     }
 
     @Override

@@ -47,6 +47,11 @@ final class AccessRules implements Authorizer {
         return rulesFor(client).subscribe(shareName, filter);
     }
 
+    @Override
+    public boolean decidesByName() {
+        return true;
+    }
+
     private ClientRules rulesFor(Identity client) {
         int hash = client.hashCode();
         int slot = (hash ^ hash >>> 16) & KEPT - 1;

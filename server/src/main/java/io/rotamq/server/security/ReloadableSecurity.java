@@ -124,4 +124,9 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     public boolean allowsEverything() {
         return current.security().authorizer().allowsEverything();
     }
+
+    @Override
+    public boolean decidesByName() {
+        return true;
+    }
 }

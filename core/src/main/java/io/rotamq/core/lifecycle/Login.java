@@ -1,0 +1,20 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.Identity;
+import org.jspecify.annotations.Nullable;
+
+/** An authenticated client, with the version of the credential that it presented. */
+public record Login(Identity identity, long credentialVersion) {
+    /** Why the login is no longer valid; null if it is. */
+    public @Nullable String revocation(Authenticator authenticator) {
+        if (authenticator.reauthenticate(identity)
+                instanceof Authenticator.Result.Refused refused) {
+            return refused.reason();
+        }
+        String user = identity.username();
+        boolean changed =
+                user != null && authenticator.credentialVersion(user) != credentialVersion;
+        return changed ? "the user's password has changed" : null;
+    }
+}

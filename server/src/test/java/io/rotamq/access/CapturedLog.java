@@ -1,0 +1,51 @@
+package io.rotamq.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.rotamq.testkit.RawClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** Collects the event log of the brokers in this process. */
+final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.rotamq.events");
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    CapturedLog() {
+        start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(this);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        lines.add(event.getFormattedMessage());
+    }
+
+    List<String> lines() {
+        return lines;
+    }
+
+    void awaitLine(String... parts) {
+        await().atMost(RawClient.PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .untilAsserted(
+                        () ->
+                                assertThat(lines)
+                                        .anyMatch(
+                                                line -> Stream.of(parts).allMatch(line::contains)));
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(this);
+    }
+}
