@@ -14,6 +14,10 @@
   <name>RotaMQ storage</name>
   <description>What is durable, on RocksDB: the core's store and log</description>
 
+  <properties>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>
@@ -23,6 +27,31 @@
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <classifier>linux64</classifier>
+    </dependency>
+    <dependency>
+      <!-- The cold tier. The JDK's HTTP client is enough for a few blocking threads. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws-sdk.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -1,0 +1,115 @@
+package io.rotamq.storage.cold;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A SeaweedFS process on loopback. It creates a bucket at the first upload. */
+public final class SeaweedFs implements AutoCloseable {
+    public static final S3ObjectStore.Credentials CREDENTIALS =
+            new S3ObjectStore.Credentials("test-access", "test-secret");
+    public static final String BUCKET = "streams";
+
+    private static final String OPTIONS =
+            "server -s3 -dir=. -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false"
+                    + " -s3.port.iceberg=0 -s3.config=s3.json -master.volumeSizeLimitMB=64"
+                    + " -volume.max=32 -volume.minFreeSpace=0 -filer.localSocket=filer.sock"
+                    + " -s3.localSocket=s3.sock -master.raftHashicorp";
+    private static final String IDENTITIES =
+            """
+            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+              "credentials": [{"accessKey": "test-access", "secretKey": "test-secret"}]}]}
+            """;
+
+    private final Process process;
+    private final URI endpoint;
+
+    /** Starts the server, or skips the test if it is not installed. */
+    public SeaweedFs(Path directory) throws IOException {
+        System.setProperty("aws.disableEc2Metadata", "true");
+        List<String> command = new ArrayList<>(List.of(executable()));
+        command.addAll(List.of(OPTIONS.split(" ", -1)));
+        Map<String, Integer> ports = freePorts();
+        ports.forEach((option, port) -> command.add("-" + option + "=" + port));
+        endpoint = URI.create("http://127.0.0.1:" + ports.get("s3.port"));
+        Files.writeString(directory.resolve("s3.json"), IDENTITIES);
+        Path output = directory.resolve("output");
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
+        builder.environment().clear();
+        builder.environment()
+                .putAll(Map.of("HOME", directory.toString(), "AWS_EC2_METADATA_DISABLED", "true"));
+        process = builder.start();
+        try (ObjectStore objects = client(BUCKET, CREDENTIALS)) {
+            await().atMost(Duration.ofMinutes(2))
+                    .failFast(() -> !process.isAlive())
+                    .ignoreExceptions()
+                    .untilAsserted(() -> objects.put("ready", new byte[1]));
+        } catch (RuntimeException e) {
+            close();
+            throw new IOException("SeaweedFS did not start:\n" + Files.readString(output), e);
+        }
+    }
+
+    private static String executable() {
+        Stream<Path> onPath =
+                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                        .map(each -> Path.of(each, "weed"));
+        Optional<Path> found =
+                Stream.concat(Stream.ofNullable(System.getenv("ROTAMQ_WEED")).map(Path::of), onPath)
+                        .filter(Files::isRegularFile)
+                        .findFirst();
+        assumeTrue(found.isPresent(), "SeaweedFS is not installed: set ROTAMQ_WEED");
+        return found.orElseThrow().toAbsolutePath().toString();
+    }
+
+    /** Holds all sockets open until the end, so that the ports differ. */
+    private static Map<String, Integer> freePorts() throws IOException {
+        Map<String, ServerSocket> sockets = new HashMap<>();
+        for (String service : List.of("master", "volume", "filer", "s3")) {
+            for (String option : List.of(".port", ".port.grpc")) {
+                sockets.put(
+                        service + option, new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+        }
+        Map<String, Integer> ports = new HashMap<>();
+        for (Map.Entry<String, ServerSocket> each : sockets.entrySet()) {
+            ports.put(each.getKey(), each.getValue().getLocalPort());
+            each.getValue().close();
+        }
+        return ports;
+    }
+
+    public URI endpoint() {
+        return endpoint;
+    }
+
+    ObjectStore client(String bucket, S3ObjectStore.Credentials credentials) {
+        return new S3ObjectStore(
+                new S3ObjectStore.Bucket(bucket, "site a/", endpoint, "us-east-1"),
+                credentials,
+                Duration.ofSeconds(30));
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
