@@ -24,6 +24,7 @@ public final class SeaweedFs implements AutoCloseable {
             new S3ObjectStore.Credentials("test-access", "test-secret");
     public static final String BUCKET = "streams";
 
+    private static final List<String> SERVICES = List.of("master", "volume", "filer", "s3");
     private static final String OPTIONS =
             "server -s3 -dir=. -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false"
                     + " -s3.port.iceberg=0 -s3.config=s3.json -master.volumeSizeLimitMB=64"
@@ -35,6 +36,7 @@ public final class SeaweedFs implements AutoCloseable {
               "credentials": [{"accessKey": "test-access", "secretKey": "test-secret"}]}]}
             """;
 
+    private final Map<String, Integer> ports = freePorts();
     private final Process process;
     private final URI endpoint;
 
@@ -43,7 +45,6 @@ public final class SeaweedFs implements AutoCloseable {
         System.setProperty("aws.disableEc2Metadata", "true");
         List<String> command = new ArrayList<>(List.of(executable()));
         command.addAll(List.of(OPTIONS.split(" ", -1)));
-        Map<String, Integer> ports = freePorts();
         ports.forEach((option, port) -> command.add("-" + option + "=" + port));
         endpoint = URI.create("http://127.0.0.1:" + ports.get("s3.port"));
         Files.writeString(directory.resolve("s3.json"), IDENTITIES);
@@ -83,7 +84,7 @@ public final class SeaweedFs implements AutoCloseable {
     /** Holds all sockets open until the end, so that the ports differ. */
     private static Map<String, Integer> freePorts() throws IOException {
         Map<String, ServerSocket> sockets = new HashMap<>();
-        for (String service : List.of("master", "volume", "filer", "s3")) {
+        for (String service : SERVICES) {
             for (String option : List.of(".port", ".port.grpc")) {
                 sockets.put(
                         service + option, new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
@@ -109,7 +110,18 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         process.destroyForcibly().onExit().join();
+        // SeaweedFS has no option to put these sockets elsewhere.
+        for (String service : SERVICES) {
+            Files.deleteIfExists(
+                    Path.of(
+                            "/tmp",
+                            "seaweedfs-"
+                                    + service
+                                    + "-grpc-"
+                                    + ports.get(service + ".port")
+                                    + ".sock"));
+        }
     }
 }

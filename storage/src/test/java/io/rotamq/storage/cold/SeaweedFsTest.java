@@ -29,7 +29,7 @@ class SeaweedFsTest extends ObjectStoreContract {
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         if (server != null) {
             server.close();
         }
