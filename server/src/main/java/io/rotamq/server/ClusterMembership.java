@@ -84,9 +84,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 new ClusterPorts(
                         settings.node(),
                         incarnation,
-                        advertised.isEmpty()
-                                ? settings.link().host() + ":" + link.port()
-                                : advertised,
+AdvertisedAddress.of(advertised.isEmpty() ? settings.link().host() + ":" + link.port() : advertised, link.port(), AdvertisedAddress.localAddresses()),
                         software,
                         registry,
                         link,

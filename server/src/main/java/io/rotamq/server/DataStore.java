@@ -1,5 +1,10 @@
 package io.rotamq.server;
 
+import java.util.List;
+import java.util.stream.Stream;
+import java.nio.file.Files;
+import io.rotamq.server.admin.HealthCheck;
+import io.rotamq.server.text.FileErrors;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Store;
@@ -21,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What outlives the process, from its configuration to its figures. Safe for any thread. */
-final class DataStore implements Durability, MetricsSource, AutoCloseable {
+final class DataStore implements Durability, HealthCheck, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataStore.class);
     private static final double NANOS = 1e9;
 
@@ -60,7 +65,7 @@ final class DataStore implements Durability, MetricsSource, AutoCloseable {
                 storage.reserve(),
                 storage.queue(),
                 storage.writeBuffers(),
-                storage.blockCache());
+                storage.blockCache(), FileDescriptors.ofProcess().storeFiles());
     }
 
     Store store() {
@@ -129,13 +134,26 @@ final class DataStore implements Durability, MetricsSource, AutoCloseable {
         };
     }
 
+    /** A loss stays visible, across restarts too, until an operator has removed its directory. */
+    @Override
+    public String problem() {
+        List<String> kept = quarantined().map(Path::toString).toList();
+        return kept.isEmpty()
+                ? ""
+                : "committed writes were lost from the write-ahead log: inspect and remove " + String.join(", ", kept);
+    }
+
+    private Stream<Path> quarantined() {
+        return store.loss().quarantined().stream().filter(Files::exists);
+    }
+
     @Override
     public Optional<String> backup(Path target) {
         long start = System.nanoTime();
         try {
             store.backup(target);
         } catch (StoreException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of(FileErrors.describe(e));
         }
         LOG.info("Backed up to {} in {} ms", target, (System.nanoTime() - start) / 1_000_000);
         return Optional.empty();
@@ -156,6 +174,8 @@ final class DataStore implements Durability, MetricsSource, AutoCloseable {
         gauge(sink, "commit_longest_seconds", "The longest commit", done.longestNanos() / NANOS);
         gauge(sink, "queued_bytes", "Bytes that wait for a commit", (double) store.queuedBytes());
         gauge(sink, "recovery_seconds", "Time of the recovery at the start", recoverySeconds);
+        counter(sink, "lost_writes", "Committed writes that were missing at the start", (double) store.loss().writes());
+        gauge(sink, "damaged_logs", "Damaged write-ahead logs that await an operator", (double) quarantined().count());
         Store.State now = store.state();
         state(sink, "accepting", now instanceof Store.State.Accepting);
         state(sink, "nearly_full", now instanceof Store.State.NearlyFull);

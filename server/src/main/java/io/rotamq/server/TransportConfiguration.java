@@ -1,5 +1,8 @@
 package io.rotamq.server;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.LimitSettings;
@@ -19,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates what an operator configured into listeners. */
 final class TransportConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(TransportConfiguration.class);
+
+    /** A cap above this is usual, and worth a warning only when a connection is refused. */
+    private static final int FEW_CONNECTIONS = 10_000;
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private TransportConfiguration() {}
@@ -48,13 +56,26 @@ final class TransportConfiguration {
     private static TransportLimits limits(Configuration configuration) {
         LimitSettings limits = configuration.limits();
         return new TransportLimits(
-                limits.maxConnections(),
+                maxConnections(configuration),
                 limits.outboundBuffer(),
                 CLOSE_TIMEOUT,
                 new DecoderLimits(
                         limits.maxConnectSize(),
                         limits.maxPacketSize(),
                         configuration.mqtt().topicAliasMaximum()));
+    }
+
+    private static int maxConnections(Configuration configuration) {
+        int configured = configuration.limits().maxConnections();
+        FileDescriptors descriptors = FileDescriptors.ofProcess();
+        int possible = descriptors.connections(configuration.storage().enabled(), configuration.cluster().enabled());
+        if (possible < configured) {
+            LOG.atLevel(possible < FEW_CONNECTIONS ? Level.WARN : Level.INFO).log(
+                    "Accepting at most {} connections, not limits.max-connections ({}): the"
+                            + " process may open only {} files (ulimit -n, LimitNOFILE)",
+                    possible, configured, descriptors.limit());
+        }
+        return Math.min(configured, possible);
     }
 
     private static @Nullable TlsFiles tls(TlsSettings tls) {

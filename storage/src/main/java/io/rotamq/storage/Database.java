@@ -39,8 +39,14 @@ final class Database implements AutoCloseable {
     private final WriteOptions synced = new WriteOptions().setSync(true);
     private final WriteOptions unsynced = new WriteOptions();
 
+    private final CommitWatermark watermark;
+    private final boolean syncsCommits;
+    private DataLoss loss = DataLoss.NONE;
+
     private Database(
-            Premises premises, Tuning tuning, RocksDB rocks, List<ColumnFamilyHandle> handles) {
+            StorageSettings settings, Premises premises, Tuning tuning, RocksDB rocks, List<ColumnFamilyHandle> handles) throws IOException {
+        this.watermark = new CommitWatermark(settings.directory());
+        this.syncsCommits = settings.sync() == Sync.COMMIT;
         this.premises = premises;
         this.tuning = tuning;
         this.rocks = rocks;
@@ -72,18 +78,45 @@ final class Database implements AutoCloseable {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         String path = premises.database().toString();
         tuning.database().setCreateIfMissing(premises.isNew());
+        WalQuarantine quarantine = new WalQuarantine(settings.directory());
         try {
             checkColumns(path, premises);
+            quarantine.prepare();
             RocksDB rocks = RocksDB.open(tuning.database(), path, descriptors(tuning), handles);
             premises.complete();
-            return new Database(premises, tuning, rocks, handles);
+            Database database = new Database(settings, premises, tuning, rocks, handles);
+            database.verifyRecovery(quarantine);
+            return database;
         } catch (RocksDBException e) {
             tuning.close();
+            quarantine.discard();
             throw new StoreException(
                     "cannot open the store in %s, it is left as it is: %s"
                             .formatted(settings.directory(), e.getMessage()),
                     e);
         }
+    }
+
+    /** The watermark is lowered last, so that a crash in between cannot hide a loss. */
+    private void verifyRecovery(WalQuarantine quarantine) throws IOException {
+        try {
+            long recovered = rocks.getLatestSequenceNumber();
+            long lost = Math.max(0, watermark.read() - recovered);
+            if (lost > 0) {
+                quarantine.keep(lost);
+            } else {
+                quarantine.discard();
+            }
+            loss = new DataLoss(lost, quarantine.kept());
+            watermark.write(recovered);
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    DataLoss loss() {
+        return loss;
     }
 
     /**
@@ -164,6 +197,9 @@ final class Database implements AutoCloseable {
 
     void write(WriteBatch batch, boolean sync) throws RocksDBException {
         rocks.write(sync ? synced : unsynced, batch);
+        if (sync || !syncsCommits) {
+            watermark.write(rocks.getLatestSequenceNumber());
+        }
     }
 
     /** A number that RocksDB keeps of a kind. */
@@ -210,8 +246,8 @@ final class Database implements AutoCloseable {
         synced.close();
         unsynced.close();
         tuning.close();
-        try {
-            premises.close();
+        try (premises) {
+            watermark.close();
         } catch (IOException e) {
             LOG.warn("the lock was not released in order", e);
         }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     lock     held while the store is open; names the process
  *     db/      RocksDB's files
  *     native/  RocksDB's library
+ *     watermark, damaged-…/  see CommitWatermark and WalQuarantine
  * </pre>
  *
  * <p>What is not such a directory is left alone. {@code format} comes last when a store is made

@@ -162,6 +162,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return sizes;
     }
 
+    /** Committed writes that were found missing when the store was opened. */
+    public DataLoss loss() {
+        return database.loss();
+    }
+
     /** What the storage thread did since the start. */
     public Activity activity() {
         return commits.activity();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
  * @param queueLimit where those who write begin to wait, in bytes that are not committed
  * @param writeBuffers memory for what is not in files yet, of all kinds together; bytes
  * @param blockCache memory for what was read, filters and indexes included; bytes
+ * @param openFiles table files that may be open at once
  */
 public record StorageSettings(
         Path directory,
@@ -17,8 +18,14 @@ public record StorageSettings(
         long reserve,
         long queueLimit,
         long writeBuffers,
-        long blockCache) {
+        long blockCache, int openFiles) {
+    public static final int OPEN_FILES = 512;
+
     private static final long MIB = 1 << 20;
+
+    public StorageSettings(Path directory, Sync sync, long reserve, long queueLimit, long writeBuffers, long blockCache) {
+        this(directory, sync, reserve, queueLimit, writeBuffers, blockCache, OPEN_FILES);
+    }
 
     /** What fits a small machine: about 120 MiB of memory outside the heap. */
     public static StorageSettings of(Path directory, Sync sync) {
@@ -26,6 +33,6 @@ public record StorageSettings(
     }
 
     public StorageSettings withReserve(long bytes) {
-        return new StorageSettings(directory, sync, bytes, queueLimit, writeBuffers, blockCache);
+        return new StorageSettings(directory, sync, bytes, queueLimit, writeBuffers, blockCache, openFiles);
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.storage;
 
+import java.util.Properties;
 import io.rotamq.core.port.Store.Kind;
 import java.util.EnumSet;
 import java.util.List;
@@ -60,7 +61,10 @@ final class Tuning implements AutoCloseable {
     }
 
     private static DBOptions database(StorageSettings settings) {
-        return new DBOptions()
+        // Otherwise a missing log file goes unnoticed if a later one exists. It has no setter.
+        Properties verifyLogs = new Properties();
+        verifyLogs.setProperty("track_and_verify_wals_in_manifest", "true");
+        return DBOptions.getDBOptionsFromProps(verifyLogs)
                 .setCreateMissingColumnFamilies(true)
                 .setDbWriteBufferSize(settings.writeBuffers())
                 // A kind that is written rarely must not keep old log files alive for ever.
@@ -68,10 +72,10 @@ final class Tuning implements AutoCloseable {
                 .setMaxBackgroundJobs(2)
                 .setMaxSubcompactions(1)
                 .setBytesPerSync(MIB)
-                // What a power cut tore off at the end was never told; all before it is there.
+                // Tolerates a torn tail; CommitWatermark tells that from damage.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setParanoidChecks(true)
-                .setMaxOpenFiles(512)
+                .setMaxOpenFiles(settings.openFiles())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(4 * MIB)
                 .setKeepLogFileNum(4)

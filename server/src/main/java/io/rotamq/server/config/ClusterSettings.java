@@ -89,7 +89,7 @@ public record ClusterSettings(
     static final Setting<String> ENDPOINTS =
             Setting.of(
                     "cluster.etcd.endpoints",
-                    Kinds.text(),
+                    Kinds.commaSeparated(),
                     "127.0.0.1:2379",
                     "Where etcd is: one or more `host:port` or URLs, separated by commas.");
     static final Setting<String> USER =
@@ -120,7 +120,7 @@ public record ClusterSettings(
                     "cluster.etcd.private-key",
                     Kinds.file(),
                     "",
-                    "The PEM file with its private key (PKCS#8).");
+                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<Duration> LEASE_TTL =
             Setting.of(
                     "cluster.etcd.lease-ttl",
@@ -145,8 +145,9 @@ public record ClusterSettings(
                     "cluster.link.advertise",
                     Kinds.text(),
                     "",
-                    "Where other nodes reach this one, as `host:port`, if that is not where it"
-                            + " listens.");
+                    "Where other nodes reach this one, as `host` or `host:port`, if that is not"
+                            + " where it listens. A wildcard such as `0.0.0.0` is replaced by the"
+                            + " address of the first network interface.");
     static final Setting<Optional<Path>> LINK_CA =
             Setting.of(
                     "cluster.link.ca",
@@ -166,7 +167,7 @@ public record ClusterSettings(
                     "cluster.link.private-key",
                     Kinds.file(),
                     "",
-                    "The PEM file with its private key (PKCS#8).");
+                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<Long> LINK_QUEUE =
             Setting.of(
                     "cluster.link.queue",
@@ -190,7 +191,8 @@ public record ClusterSettings(
                     "cluster.peer-wait",
                     "30s",
                     "How long messages for plain subscribers of a node that cannot be reached are"
-                            + " held.");
+                            + " held, and how long a group keeps its backlog for a lost node's"
+                            + " members after their sessions have ended.");
     static final Setting<Duration> AGREEMENT_WAIT =
             wait(
                     "cluster.agreement-wait",
@@ -274,6 +276,14 @@ public record ClusterSettings(
         together(values, ETCD_CERTIFICATE, ETCD_KEY);
         together(values, LINK_CERTIFICATE, LINK_KEY);
         together(values, LINK_CA, LINK_CERTIFICATE);
+        Link link = settings.link();
+        if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
+            values.warn(
+                    LINK_HOST,
+                    link.host() + " exposes the node link without TLS: anyone on the network can read"
+                            + " and inject messages and sessions; set cluster.link.ca,"
+                            + " cluster.link.certificate and cluster.link.private-key");
+        }
     }
 
     private static void together(

@@ -1,5 +1,9 @@
 package io.rotamq.server.net;
 
+import java.net.InetSocketAddress;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -15,12 +19,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Sharable
 final class Admission extends ChannelInboundHandlerAdapter {
+    private static final EventType REFUSED = new EventType("connect_refused", "too_many_connections", true);
+
+    private final Meter meter;
+    private final String explanation;
     private final int limit;
     private final TransportCounters counters;
     private final AtomicInteger open = new AtomicInteger();
     private final ChannelFutureListener leave = closed -> leave();
 
-    Admission(int limit, TransportCounters counters) {
+    Admission(int limit, TransportCounters counters, Meter meter) {
+        this.meter = meter;
+        this.explanation = limit + " connections are open: raise limits.max-connections or ulimit -n";
         this.limit = limit;
         this.counters = counters;
     }
@@ -31,12 +41,18 @@ final class Admission extends ChannelInboundHandlerAdapter {
         if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
             counters.refused.increment();
+            meter.event(REFUSED, LogSubject.of("address", host(connection)), explanation);
             connection.unsafe().closeForcibly();
             return;
         }
         counters.accepted.increment();
         connection.closeFuture().addListener(leave);
         context.fireChannelRead(message);
+    }
+
+    /** Without the port, so that one host's attempts are summarised together. */
+    private static String host(Channel connection) {
+        return connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "unknown";
     }
 
     private void leave() {

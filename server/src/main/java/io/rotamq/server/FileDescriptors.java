@@ -1,0 +1,40 @@
+package io.rotamq.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.rotamq.storage.StorageSettings;
+import java.lang.management.ManagementFactory;
+
+/**
+ * Divides the process's file descriptors, so that clients cannot take those that the store needs:
+ * RocksDB fails for good when it cannot open a file.
+ *
+ * @param limit of the process ({@code ulimit -n})
+ * @param open when this was measured
+ */
+record FileDescriptors(long limit, long open) {
+    /** For listeners, admin requests, etcd, reloads and the files that the store is writing. */
+    private static final int SPARE = 96;
+
+    /** Two connections for each of at most 64 peers. */
+    private static final int LINKS = 128;
+
+    /** RocksDB's own minimum. */
+    private static final int FEWEST_STORE_FILES = 20;
+
+    static FileDescriptors ofProcess() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os && os.getMaxFileDescriptorCount() > 0
+                ? new FileDescriptors(os.getMaxFileDescriptorCount(), os.getOpenFileDescriptorCount())
+                : new FileDescriptors(Long.MAX_VALUE, 0);
+    }
+
+    /** Table files that the store may keep open. */
+    int storeFiles() {
+        return Math.clamp(limit / 8, FEWEST_STORE_FILES, StorageSettings.OPEN_FILES);
+    }
+
+    /** What remains for client connections; at least 1. */
+    int connections(boolean stored, boolean clustered) {
+        long reserved = open + SPARE + (stored ? storeFiles() : 0) + (clustered ? LINKS : 0);
+        return Math.clamp(limit - reserved, 1, Integer.MAX_VALUE);
+    }
+}
