@@ -80,7 +80,10 @@ final class Database implements AutoCloseable {
         tuning.database().setCreateIfMissing(premises.isNew());
         WalQuarantine quarantine = new WalQuarantine(settings.directory());
         try {
-            checkColumns(path, premises);
+            if (!premises.isNew()) {
+ ManifestCheck.verify(premises.database());
+ checkColumns(path);
+}
             quarantine.prepare();
             RocksDB rocks = RocksDB.open(tuning.database(), path, descriptors(tuning), handles);
             premises.complete();
@@ -134,10 +137,7 @@ final class Database implements AutoCloseable {
     }
 
     /** A newer version's kind would be lost from sight; RocksDB says so, but not in our words. */
-    private static void checkColumns(String path, Premises premises) throws RocksDBException {
-        if (premises.isNew()) {
-            return;
-        }
+    private static void checkColumns(String path) throws RocksDBException {
         try (Options options = new Options()) {
             for (byte[] name : RocksDB.listColumnFamilies(options, path)) {
                 String label = new String(name, StandardCharsets.UTF_8);

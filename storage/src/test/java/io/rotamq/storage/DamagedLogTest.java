@@ -105,6 +105,21 @@ class DamagedLogTest {
         assertThat(logs.getLast()).isNotEmptyFile();
     }
 
+    @Test
+    void refusesAManifestWhoseDamagedLengthLooksLikeATornTail() throws IOException {
+        copy(crashed, directory);
+        Path db = Premises.database(directory);
+        Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
+        byte[] intact = Files.readAllBytes(manifest);
+        byte[] damaged = intact.clone();
+        damaged[5] ^= 0x40;
+        Files.write(manifest, damaged);
+        assertThatThrownBy(this::recover).hasMessageContaining("is damaged: restore a backup");
+        Files.write(manifest, intact);
+        Files.write(manifest, Arrays.copyOf(intact, 8), StandardOpenOption.APPEND);
+        assertThat(recover()).isEqualTo(DataLoss.NONE);
+    }
+
     private static void put(Database database, Kind kind) throws RocksDBException {
         try (WriteBatch batch = new WriteBatch()) {
             batch.put(database.column(kind), new byte[1], new byte[1]);

@@ -84,6 +84,7 @@ public final class PowerCut {
     private void copyAsAfterACut() throws IOException {
         Files.createDirectories(copy.resolve("db"));
         Files.copy(directory.resolve("format"), copy.resolve("format"));
+        Files.copy(directory.resolve("watermark"), copy.resolve("watermark"));
         try (Stream<Path> files = Files.list(directory.resolve("db"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve("db").resolve(file.getFileName()));

@@ -33,7 +33,7 @@ class PowerCutTest {
             Life life = new Life(directory, next, Sync.COMMIT, random);
             Map<Integer, Long> told = life.run(20 + random.nextInt(200));
             assertThat(life.cut.synced()).as("the log file grew with syncs").isPositive();
-            Map<Integer, Long> found = check(next);
+            Map<Integer, Long> found = check(next, false);
             System.out.println("round " + round + ": told " + told + ", found " + found);
             assertThat(told).isNotEmpty();
             told.forEach(
@@ -49,14 +49,15 @@ class PowerCutTest {
         Path next = temporary.resolve("next");
         Life life = new Life(temporary.resolve("0"), next, Sync.OS, random);
         Map<Integer, Long> told = life.run(100);
-        Map<Integer, Long> found = check(next);
+        Map<Integer, Long> found = check(next, true);
         assertThat(life.cut.synced()).isZero();
         assertThat(told).isNotEmpty();
         assertThat(found).isNotEqualTo(told);
     }
 
-    private static Map<Integer, Long> check(Path directory) {
+    private static Map<Integer, Long> check(Path directory, boolean reportsLoss) {
         try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(directory, Sync.COMMIT))) {
+            assertThat(store.loss().writes() > 0).as("reports a loss").isEqualTo(reportsLoss);
             return Load.check(store);
         }
     }
