@@ -153,6 +153,7 @@ class ClusterDurableTest {
         Box killed = world.box("n1");
         world.kill("n1");
         world.kill("n2");
+        world.registries.wipe();
         world.pass(5_000);
         world.restart("n1", killed);
         world.pass(35_000);

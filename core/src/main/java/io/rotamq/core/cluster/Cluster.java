@@ -60,7 +60,7 @@ public final class Cluster {
         this.ports = ports;
         this.node = node;
         this.neighbours = new Neighbours(node, peers, ports.link(), this::dead);
-        this.index = new Index(ports.node(), peers, neighbours);
+        this.index = new Index(ports, peers, neighbours, new PlaceholderMembers(node, ports, this::sessionExists));
         this.announcements = new Announcements(ports.node(), ports.registry());
         node.routes().laneKeeper(this::attend);
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
@@ -120,6 +120,15 @@ public final class Cluster {
     public boolean await(
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
         return announcements.await(clientId, subscriptions, action);
+    }
+
+    /** Why the registry refuses to record a subscription; null if it has, or may yet. */
+    public @Nullable String refusal(String clientId, SubscriptionFilter filter) {
+        return announcements.refusal(clientId, filter);
+    }
+
+    private boolean sessionExists(Keys.OfMember member) {
+        return ownerFacts != null && member.node().equals(ownerFacts.ownerNode(member.clientId()));
     }
 
     /** Whether there is another process of that name that registered itself. */
@@ -300,6 +309,7 @@ public final class Cluster {
             tellLeaving();
         }
         announcements.tick(now);
+        index.tick(now, !heard || isOutdated());
         ruleFacts.tick(now);
         peers.all().forEach(peer -> peer.answerOwed(ports.link()));
         peers.all().forEach(neighbours::resume);
@@ -391,6 +401,8 @@ public final class Cluster {
                     ownerFacts.changed(change, revision);
                 } else if (isOfRules(key)) {
                     rules.add(change);
+                } else if (change instanceof Change.Removed && ports.node().equals(Index.node(key))) {
+                    announcements.removed(change.key(), revision);
                 } else if (change instanceof Change.Written(Entry entry)
                         && ports.node().equals(Index.node(key))) {
                     Member member = announcements.seen(entry);

@@ -49,7 +49,7 @@ final class CreditUpdates {
          * knows the member anew, for it had to be registered again, its views begin anew.
          */
         void of(int now, long since) {
-            if (process != now || joined < since) {
+            if (process != now || joined != since) {
                 process = now;
                 joined = since;
                 refusedView = NONE;

@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.Keep;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Crossing {
     private static final long REFRESH = 250;
+    private static final EventType NODE_LEFT = EventType.info("node_left");
+    private static final EventType NODE_LOST = EventType.warning("node_lost");
 
     private final LocalShard home;
     private final Cluster cluster;
@@ -198,6 +201,7 @@ public final class Crossing {
         lanes.dead(peer);
         if (isFirst()) {
             cluster.retained().dead(peer.name());
+            home.meter().event(peer.hasLeft() ? NODE_LEFT : NODE_LOST, peer, null);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster;
 
+import java.util.stream.Stream;
 import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
@@ -17,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the registry says of the other nodes, and what follows from it: who is there, their routes,
  * their members. Fed by the registry's thread; everything under the monitor, in which the routes
- * and groups of the node are changed but nothing is waited for. What belongs to a node that is not
- * there is kept in mind only.
+ * and groups of the node are changed but nothing is waited for.
+ *
+ * <p>A subscription ends at once only if its node removed it. One that is lost with a lease, a
+ * process or the registry's data lingers in {@link PlaceholderMembers} or {@link StaleRoutes}.
  */
 final class Index {
     private static final Comparator<Entry> BY_AGE =
@@ -28,9 +31,16 @@ final class Index {
     private final Peers peers;
     private final Neighbours neighbours;
     private final Map<String, Entry> entries = new HashMap<>();
+    private final PlaceholderMembers placeholders;
+    private final StaleRoutes staleRoutes;
 
-    Index(String self, Peers peers, Neighbours neighbours) {
-        this.self = self;
+    /** Whether either has entries; otherwise {@link #tick} need not wait for the monitor. */
+    private volatile boolean lingering;
+
+    Index(ClusterPorts ports, Peers peers, Neighbours neighbours, PlaceholderMembers placeholders) {
+        this.self = ports.node();
+        this.placeholders = placeholders;
+        this.staleRoutes = new StaleRoutes(ports.settings().peerWait());
         this.peers = peers;
         this.neighbours = neighbours;
     }
@@ -59,7 +69,7 @@ final class Index {
         }
         for (String key : List.copyOf(entries.keySet())) {
             if (!now.containsKey(key)) {
-                removed(key);
+                removed(key, true);
             }
         }
         List<Entry> sorted = new ArrayList<>(now.values());
@@ -78,6 +88,12 @@ final class Index {
 
     /** Changes in order; those of one revision in that of their keys, so that all nodes agree. */
     synchronized void changed(List<Change> changes) {
+        // Nodes first: the keys that go in the same revision went with the lease.
+        for (Change change : changes) {
+            if (change instanceof Change.Removed(String key) && Keys.parse(key) instanceof Keys.OfNode) {
+                removed(key, true);
+            }
+        }
         List<Entry> written = new ArrayList<>();
         for (Change change : changes) {
             if (!isOfOthers(change.key())) {
@@ -87,7 +103,7 @@ final class Index {
                 case Change.Written(Entry entry) -> written.add(entry);
                 case Change.Removed(String key) -> {
                     apply(written);
-                    removed(key);
+                    removed(key, isLeftOver(key));
                 }
             }
         }
@@ -105,6 +121,7 @@ final class Index {
         Keys key = Objects.requireNonNull(Keys.parse(entry.key()));
         Peer peer = peers.get(Objects.requireNonNull(node(key)));
         if (key instanceof Keys.OfNode) {
+            peer.registered = entry.created();
             if (neighbours.comes(peer, NodeRecord.parse(entry.value()))) {
                 applyAll(peer);
             }
@@ -115,38 +132,94 @@ final class Index {
 
     private void apply(Entry entry) {
         switch (Keys.parse(entry.key())) {
-            case Keys.OfRoute(String node, String filter) ->
-                    neighbours.route(peers.get(node), filter);
-            case Keys.OfMember(String node, String group, String clientId) -> {
-                MemberRecord record = MemberRecord.parse(entry.value());
-                neighbours.member(peers.get(node), group, clientId, entry, record);
+            case Keys.OfRoute route when peers.get(route.node()).isLive() -> {
+                staleRoutes.remove(route);
+                neighbours.route(peers.get(route.node()), route.filter());
             }
+            case Keys.OfMember member when peers.get(member.node()).isLive() -> {
+                MemberRecord record = MemberRecord.parse(entry.value());
+                neighbours.member(peers.get(member.node()), member.group(), member.clientId(), entry, record);
+                placeholders.remove(member);
+            }
+            case Keys.OfMember _ -> linger(entry);
             case null, default -> {}
         }
     }
 
     private void applyAll(Peer peer) {
-        entries.values().stream()
-                .filter(entry -> peer.name().equals(node(Keys.parse(entry.key()))))
-                .sorted(BY_AGE)
-                .forEach(this::apply);
+        entriesOf(peer).forEach(this::apply);
     }
 
-    private void removed(String text) {
-        if (entries.remove(text) == null) {
+    private Stream<Entry> entriesOf(Peer peer) {
+        return entries.values().stream().filter(entry -> peer.name().equals(node(Keys.parse(entry.key())))).sorted(BY_AGE);
+    }
+
+    /** Whether a record predates its node's registration, or the node has none. */
+    private boolean isLeftOver(String key) {
+        Entry record = entries.get(key);
+        Entry registration = entries.get(new Keys.OfNode(Objects.requireNonNull(node(Keys.parse(key)))).text());
+        return record == null || registration == null || record.revision() < registration.revision();
+    }
+
+    /** A record is gone; {@code lost} unless its node is known to have ended the subscription. */
+    private void removed(String text, boolean lost) {
+        Entry entry = entries.remove(text);
+        if (entry == null) {
             return;
+        }
+        if (lost) {
+            linger(entry);
         }
         switch (Keys.parse(text)) {
             case Keys.OfNode(String node) -> {
+                entriesOf(peers.get(node)).forEach(this::linger);
                 neighbours.goes(peers.get(node));
-                peers.ranked().stream().filter(neighbours::seat).forEach(this::applyAll);
+                reclaimSlots();
             }
-            case Keys.OfRoute(String node, String filter) ->
-                    neighbours.noRoute(peers.get(node), filter);
+            case Keys.OfRoute route when !lost -> removeRoute(route);
             case Keys.OfMember(String node, String group, String clientId) ->
                     neighbours.noMember(peers.get(node), group, clientId);
             case null, default -> {}
         }
+    }
+
+    private void linger(Entry entry) {
+        lingering = true;
+        switch (Keys.parse(entry.key())) {
+            case Keys.OfRoute route -> staleRoutes.add(route);
+            case Keys.OfMember member -> placeholders.add(member, MemberRecord.parse(entry.value()));
+            case null, default -> {}
+        }
+    }
+
+    private void removeRoute(Keys.OfRoute route) {
+        neighbours.noRoute(peers.get(route.node()), route.filter());
+    }
+
+    /** A registered node needs a route slot more than a lost one does. */
+    private void reclaimSlots() {
+        if (peers.ranked().stream().anyMatch(Peer::isBeyond)) {
+            staleRoutes.removeAll().forEach(this::removeRoute);
+            peers.ranked().stream().filter(neighbours::seat).forEach(this::applyAll);
+        }
+    }
+
+    /** Ends grace periods; {@code outdated} if the registry is not being heard. */
+    void tick(long now, boolean outdated) {
+        if (lingering) {
+            expire(now, outdated);
+        }
+    }
+
+    private synchronized void expire(long now, boolean outdated) {
+        if (outdated) {
+            placeholders.postpone();
+            return;
+        }
+        placeholders.expire(now, entries);
+        staleRoutes.removeExpired(now).forEach(this::removeRoute);
+        reclaimSlots();
+        lingering = !placeholders.isEmpty() || !staleRoutes.isEmpty();
     }
 
     /** There is a stream to a process of the peer; returns what tells it from others. */

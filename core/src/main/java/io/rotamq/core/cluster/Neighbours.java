@@ -75,7 +75,7 @@ final class Neighbours {
             }
             return false;
         }
-        peer.slot = peers.takeSlot(peer);
+        seat(peer);
         if (peer.isBeyond()) {
             beyond.accept(peer.name());
         }
@@ -94,8 +94,9 @@ final class Neighbours {
             Group group = member.group();
             SubscriptionFilter filter = new SubscriptionFilter(group.shareName(), group.filter());
             long since = member.since();
-            withdraw(peer, session);
+            session.leave();
             admit(peer, filter, session.clientId(), session.record(), session.joined(), since);
+            withdraw(peer, session);
         }
     }
 
@@ -108,12 +109,18 @@ final class Neighbours {
         peer.stream.incrementAndGet();
         reachable(peer, false);
         new ArrayList<>(peer.members().values()).forEach(session -> withdraw(peer, session));
-        new HashSet<>(peer.routes).forEach(filter -> noRoute(peer, filter));
         peers.unrank(peer);
-        peers.freeSlot(peer.slot);
-        peer.slot = -1;
+        releaseSlot(peer);
         link.disconnect(peer.name());
         dead.accept(peer);
+    }
+
+    /** A node that is gone keeps its slot until its stale routes have expired. */
+    private void releaseSlot(Peer peer) {
+        if (!peer.isLive() && peer.routes.isEmpty()) {
+            peers.freeSlot(peer.slot);
+            peer.slot = -1;
+        }
     }
 
     void route(Peer peer, String text) {
@@ -125,14 +132,9 @@ final class Neighbours {
 
     void noRoute(Peer peer, String text) {
         TopicFilter filter = TopicFilter.parse(text);
-        if (filter != null) {
-            noRoute(peer, filter);
-        }
-    }
-
-    private void noRoute(Peer peer, TopicFilter filter) {
-        if (peer.routes.remove(filter)) {
+        if (filter != null && peer.routes.remove(filter)) {
             routes.removePeer(filter, peer.slot);
+            releaseSlot(peer);
         }
     }
 
@@ -149,10 +151,14 @@ final class Neighbours {
             update(known, record, entry.revision());
             return;
         }
+        // The old one closes first, for order, and is withdrawn last, or the group would end.
+        if (known != null) {
+            known.leave();
+        }
+        admit(peer, filter, clientId, record, entry.created(), entry.revision());
         if (known != null) {
             withdraw(peer, known);
         }
-        admit(peer, filter, clientId, record, entry.created(), entry.revision());
     }
 
     private void admit(

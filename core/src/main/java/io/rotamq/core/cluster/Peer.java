@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.port.LogSubject;
+import java.util.function.BiConsumer;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Identities;
 import io.rotamq.core.link.Ids;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Another node of the cluster. What the registry says of it changes under the monitor of {@link
  * Index}; flags and members may be read by any thread.
  */
-final class Peer {
+final class Peer implements LogSubject {
     private final String name;
     private final Recognition recognition = new Recognition();
     private final Map<String, RemoteSession> members = new ConcurrentHashMap<>();
@@ -53,6 +55,9 @@ final class Peer {
 
     /** Its latest process, by the registry; the index only. */
     long process;
+
+    /** The revision at which it registered; the index only. */
+    long registered;
 
     /** The process of it that is being stopped. */
     private volatile long leaving;
@@ -113,6 +118,11 @@ final class Peer {
     /** A process of it is being stopped. */
     void leaves(long incarnation) {
         leaving = incarnation;
+    }
+
+    /** Whether its latest process announced a graceful stop. */
+    boolean hasLeft() {
+        return leaving != 0 && leaving == incarnation;
     }
 
     /** Whether it is there, and to stay. */
@@ -216,6 +226,11 @@ final class Peer {
                 Comparator.comparingLong(RemoteSession::joined)
                         .thenComparing(RemoteSession::clientId));
         return all;
+    }
+
+    @Override
+    public void logFields(BiConsumer<String, String> fields) {
+        fields.accept("peer", name);
     }
 
     @Override

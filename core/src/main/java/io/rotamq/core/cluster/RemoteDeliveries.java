@@ -172,7 +172,7 @@ final class RemoteDeliveries {
                 delivery.id,
                 group,
                 delivery.session.clientId(),
-                delivery.session.joined(),
+                delivery.session.generation(),
                 delivery.view,
                 delivery.isHeld(),
                 delivery.keep != null,
@@ -219,7 +219,7 @@ final class RemoteDeliveries {
             List<ToMember> late = new ArrayList<>(0);
             while (all.hasNext()) {
                 ToMember first = all.next();
-                if (now - first.sentAt < timeout) {
+                if (!isOverdue(first, now)) {
                     break;
                 }
                 all.remove();
@@ -236,10 +236,15 @@ final class RemoteDeliveries {
         }
     }
 
+    /** On a congested link a second copy would only queue behind the first. */
+    private boolean isOverdue(ToMember delivery, long now) {
+        return now - delivery.sentAt >= timeout && link.sinceCongested(delivery.peer.name()) >= timeout;
+    }
+
     /** An answer may have found no room: the peer knows the message and repeats it. */
     private void resend(PeerQueue queue, long now) {
         for (ToMember delivery : queue.doubtful.values()) {
-            if (now - delivery.sentAt >= timeout) {
+            if (isOverdue(delivery, now)) {
                 delivery.sentAt = now;
                 link.send(delivery.peer.name(), frame(delivery));
             }

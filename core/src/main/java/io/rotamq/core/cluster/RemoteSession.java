@@ -54,6 +54,7 @@ final class RemoteSession implements Recipient {
     private final Peer peer;
     private final String clientId;
     private final long joined;
+    private final long generation;
     private final boolean durable;
     private final Window window = new Window();
     private volatile MemberRecord record;
@@ -94,6 +95,7 @@ final class RemoteSession implements Recipient {
         this.peer = peer;
         this.clientId = clientId;
         this.joined = joined;
+        this.generation = isLanes() ? 0 : Math.max(joined, peer.registered);
         this.record = record;
         this.durable = record.durable();
     }
@@ -150,6 +152,14 @@ final class RemoteSession implements Recipient {
     /** Revision at which it became a member. */
     long joined() {
         return joined;
+    }
+
+    /**
+     * Tells its node that window epochs have restarted. {@link #joined} cannot: the record of a
+     * persistent member outlives the registration of its node, and this object does not.
+     */
+    long generation() {
+        return generation;
     }
 
     MemberRecord record() {

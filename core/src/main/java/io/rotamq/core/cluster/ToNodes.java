@@ -21,6 +21,9 @@ import java.util.Map;
  * stream to the same process comes back; for so many bytes and so long. Owned by the shard.
  */
 final class ToNodes {
+    private static final String UNREACHABLE = "the node cannot be reached";
+    private static final String QUEUE_FULL = "the queue for the node is full (cluster.link.queue)";
+
     private final LocalShard home;
     private final Link link;
     private final Ids ids;
@@ -30,6 +33,7 @@ final class ToNodes {
 
     /** What is on its way to one peer, in order. */
     private static final class Course {
+        final Peer peer;
         final Map<Long, ToNode> open = new LinkedHashMap<>();
         long bytes;
         boolean up;
@@ -39,6 +43,10 @@ final class ToNodes {
 
         /** Since when it is not up. */
         long since;
+
+        Course(Peer peer) {
+ this.peer = peer;
+}
     }
 
     ToNodes(LocalShard home, Link link, Ids ids, Passages passages, ClusterSettings settings) {
@@ -64,7 +72,7 @@ final class ToNodes {
         if (known != null) {
             return known;
         }
-        Course made = new Course();
+        Course made = new Course(peer);
         made.since = home.now();
         courses.put(peer, made);
         return made;
@@ -81,7 +89,7 @@ final class ToNodes {
         if (givenUp
                 || course.bytes + message.size() > settings.peerBytes()
                 || course.open.size() >= Ids.MOST_OPEN) {
-            home.meter().drop(DropReason.PEER_LOST);
+            home.meter().drop(DropReason.PEER_LOST, 1, peer, givenUp ? UNREACHABLE : QUEUE_FULL);
             return;
         }
         ToNode departure = new ToNode(ids.next(), peer, message);
@@ -102,7 +110,7 @@ final class ToNodes {
         if (course.up && link.send(peer.name(), frame) == Link.Sent.QUEUED) {
             home.meter().count(Counter.CLUSTER_PLAIN);
         } else {
-            home.meter().drop(DropReason.PEER_LOST);
+            home.meter().drop(DropReason.PEER_LOST, 1, peer, course.up ? QUEUE_FULL : UNREACHABLE);
         }
     }
 
@@ -125,7 +133,7 @@ final class ToNodes {
         }
         leaves(course, departure);
         if (answer.verdict() != Verdict.ACCEPTED) {
-            home.meter().drop(DropReason.STORAGE);
+            home.meter().drop(DropReason.STORAGE, 1, peer, "the node cannot store it");
         }
         if (course.up
                 && course.stalled
@@ -158,7 +166,7 @@ final class ToNodes {
     /** An answer may have found no room: the peer knows the message and repeats it. */
     private void askAgain(Course course, long now) {
         for (ToNode departure : course.open.values()) {
-            if (!departure.sent || now - departure.sentAt < settings.answerTimeout()) {
+            if (!departure.sent || now - departure.sentAt < settings.answerTimeout() || link.sinceCongested(course.peer.name()) < settings.answerTimeout()) {
                 return;
             }
             if (!transmit(departure)) {
@@ -179,7 +187,7 @@ final class ToNodes {
     }
 
     private void giveUp(Course course) {
-        home.meter().drop(DropReason.PEER_LOST, course.open.size());
+        home.meter().drop(DropReason.PEER_LOST, course.open.size(), course.peer, UNREACHABLE);
         new ArrayList<>(course.open.values()).forEach(departure -> leaves(course, departure));
         course.open.clear();
         course.stalled = false;
@@ -207,7 +215,7 @@ final class ToNodes {
             if (departure.incarnation != incarnation && departure.incarnation != 0) {
                 course.open.remove(departure.id);
                 leaves(course, departure);
-                home.meter().drop(DropReason.PEER_LOST);
+                home.meter().drop(DropReason.PEER_LOST, 1, peer, "the node has restarted");
             }
         }
         sendAgain(course);

@@ -1,5 +1,6 @@
 package io.rotamq.core.recovery;
 
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.Stored;
@@ -78,7 +79,7 @@ public final class BacklogRecovery {
         } else {
             BacklogRecord.delete(repairs, record.group(), record.message());
             loop.meter()
-                    .drop(record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED);
+                    .drop(record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED, LogSubject.of("group", record.group()));
         }
     }
 
@@ -153,7 +154,7 @@ public final class BacklogRecovery {
     }
 
     private void drop(Orphan orphan) {
-        loop.meter().drop(DropReason.GROUP_ENDED);
+        loop.meter().drop(DropReason.GROUP_ENDED, LogSubject.of("group", orphan.group().toString()));
         Objects.requireNonNull(loop.storage().archive())
                 .drop(Objects.requireNonNull(orphan.pending().keep()));
     }

@@ -1,5 +1,6 @@
 package io.rotamq.core.recovery;
 
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
@@ -131,7 +132,7 @@ final class SessionRecovery {
         if (transferred.contains(record.session())) {
             Meter meter = shards.getFirst().loop().meter();
             if (!shared || !qos1) {
-                meter.drop(DropReason.UNCERTAIN);
+                meter.drop(DropReason.UNCERTAIN, 1, LogSubject.NODE, "its session was migrating when the node stopped");
                 return;
             }
             meter.count(Counter.CLUSTER_UNCERTAIN);

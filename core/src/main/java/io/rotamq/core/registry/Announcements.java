@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node tells the others by the registry: that it is there, for which filters it has plain
- * subscribers, who is a member of which group. All of it is leased. Shards say what changes, and
+ * subscribers, who is a member of which group. All of it is leased except the members with persistent sessions, which outlive their node. Shards say what changes, and
  * what the registry does not hold is written again until it does. Everything under the monitor;
  * writes of one key are handed over in the order of the changes.
  */
@@ -33,9 +33,13 @@ public final class Announcements implements Announcer {
     private final Registry registry;
     private final Map<String, Fact> facts = new LinkedHashMap<>();
     private final AtomicLong writes = new AtomicLong();
+    private @Nullable Fact registration;
     private boolean begun;
     private long nextRetry;
     private long latest;
+
+    /** The highest revision that the watch has reported; 0 before the first snapshot. */
+    private long watched;
 
     public Announcements(String node, Registry registry) {
         this.node = node;
@@ -45,7 +49,8 @@ public final class Announcements implements Announcer {
     /** What was said so far is written, and what is said from now on at once. */
     public synchronized void begin(NodeRecord record) {
         begun = true;
-        want(fact(new Keys.OfNode(node)), record.toString());
+        registration = fact(new Keys.OfNode(node));
+        want(registration, record.toString());
         rewrite();
     }
 
@@ -88,7 +93,9 @@ public final class Announcements implements Announcer {
             return;
         }
         fact.member = member;
-        want(fact, record(member).toString());
+        MemberRecord record = record(member);
+        fact.leased = !record.outlives();
+        want(fact, record.toString());
     }
 
     @Override
@@ -151,7 +158,7 @@ public final class Announcements implements Announcer {
         writes.incrementAndGet();
         String value = fact.value;
         registry.write(
-                value == null ? Write.remove(fact.key) : Write.put(fact.key, value, true),
+                value == null ? Write.remove(fact.key) : Write.put(fact.key, value, fact.leased),
                 new Registry.Answer() {
                     @Override
                     public void written(long revision) {
@@ -183,9 +190,22 @@ public final class Announcements implements Announcer {
                 latest = Math.max(latest, revision);
             }
             reached = fact.takeWaiting();
+            keepNewerThanRegistration(fact);
             forget(fact);
         }
         reached.forEach(Agreement::holds);
+    }
+
+    /** Peers take a record that is older than its node's for one left over by a dead process. */
+    private void keepNewerThanRegistration(Fact written) {
+        if (registration == null || !registration.held) {
+            return;
+        }
+        for (Fact fact : written.equals(registration) ? List.copyOf(facts.values()) : List.of(written)) {
+            if (fact.held && fact.value != null && fact.revision < registration.revision) {
+                write(fact);
+            }
+        }
     }
 
     private synchronized void fails(Fact fact, long version) {
@@ -213,14 +233,21 @@ public final class Announcements implements Announcer {
     /** All that was leased is gone. */
     public synchronized void leaseLost() {
         latest = 0;
+        if (registration != null) {
+ write(registration);
+}
         for (Fact fact : List.copyOf(facts.values())) {
-            if (fact.value == null) {
-                fact.held = true;
-                forget(fact);
-            } else {
-                fact.held = false;
+            if (!fact.equals(registration)) {
                 write(fact);
             }
+        }
+    }
+
+    /** Restores a record of this node that somebody else has deleted. */
+    public synchronized void removed(String key, long revision) {
+        Fact fact = facts.get(key);
+        if (fact != null && fact.value != null && fact.held && fact.revision < revision) {
+            fact.held = false;
         }
     }
 
@@ -231,6 +258,13 @@ public final class Announcements implements Announcer {
      * @return members of which it is known now since when they are there
      */
     public synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
+        // Writes race with the first snapshot. Later, a newer revision proves nothing: the
+        // registry may have been restored from a backup.
+        boolean first = watched == 0;
+        if (revision < watched) {
+            latest = Math.min(latest, revision);
+        }
+        watched = revision;
         List<Member> aged = new ArrayList<>(0);
         Map<String, Entry> present = new HashMap<>();
         own.forEach(entry -> present.put(entry.key(), entry));
@@ -242,7 +276,7 @@ public final class Announcements implements Announcer {
             }
             String value = entry == null ? null : entry.value();
             boolean wrong = fact.value == null ? value != null : !fact.value.equals(value);
-            if (wrong && begun && !fact.underWay && fact.revision <= revision) {
+            if (wrong && begun && !fact.underWay && (!first || fact.revision <= revision)) {
                 write(fact);
             }
         }
@@ -259,6 +293,7 @@ public final class Announcements implements Announcer {
 
     /** The registry says this of a key of this node; the member that it is about, if any. */
     public synchronized @Nullable Member seen(Entry entry) {
+        watched = Math.max(watched, entry.revision());
         Fact fact = facts.get(entry.key());
         if (fact == null || !entry.value().equals(fact.value)) {
             return null;
@@ -267,7 +302,8 @@ public final class Announcements implements Announcer {
         if (member == null) {
             return null;
         }
-        if (member.joined() == 0) {
+        // It is lower after the registry was restored from a backup.
+        if (member.joined() == 0 || entry.created() < member.joined()) {
             member.joined(entry.created());
         }
         if (member.since() == entry.revision()) {
@@ -285,11 +321,7 @@ public final class Announcements implements Announcer {
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
         List<Fact> open = new ArrayList<>(0);
         for (SubscriptionFilter filter : subscriptions) {
-            Keys key =
-                    filter.isShared()
-                            ? new Keys.OfMember(node, filter.toString(), clientId)
-                            : new Keys.OfRoute(node, filter.toString());
-            Fact fact = facts.get(key.text());
+            Fact fact = facts.get(key(clientId, filter).text());
             if (fact != null && !fact.held) {
                 open.add(fact);
             }
@@ -300,5 +332,17 @@ public final class Announcements implements Announcer {
         Agreement agreement = new Agreement(open.size(), action);
         open.forEach(fact -> fact.awaits(agreement));
         return true;
+    }
+
+    /** Why the registry refuses to record a subscription; null if it has, or may yet. */
+    public synchronized @Nullable String refusal(String clientId, SubscriptionFilter filter) {
+        Fact fact = facts.get(key(clientId, filter).text());
+        return fact == null || fact.held ? null : registry.writeRefusal();
+    }
+
+    private Keys key(String clientId, SubscriptionFilter filter) {
+        return filter.isShared()
+                ? new Keys.OfMember(node, filter.toString(), clientId)
+                : new Keys.OfRoute(node, filter.toString());
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What this node wants one leased key to say. Guarded by the monitor of {@link Announcements}. */
+/** What this node wants one key to say. Guarded by the monitor of {@link Announcements}. */
 final class Fact {
     /** What one SUBACK waits for: so many facts that the registry has to hold. Any thread. */
     static final class Agreement {
@@ -33,6 +33,9 @@ final class Fact {
 
     /** Null if the key is to be removed. */
     @Nullable String value;
+
+    /** Whether the key goes with the lease of the node. */
+    boolean leased = true;
 
     /** Bit set of the shards that have plain subscribers for it. */
     long shards;

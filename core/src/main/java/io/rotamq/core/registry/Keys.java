@@ -15,7 +15,7 @@ public sealed interface Keys {
     /** A node has plain subscribers for a filter; leased. */
     record OfRoute(String node, String filter) implements Keys {}
 
-    /** A member of a group; leased. */
+    /** A member of a group; leased unless its session is persistent. */
     record OfMember(String node, String group, String clientId) implements Keys {}
 
     /** Who owns the session of a client. */
