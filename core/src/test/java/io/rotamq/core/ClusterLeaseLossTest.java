@@ -28,7 +28,10 @@ class ClusterLeaseLossTest {
     }
 
     private ClusterClient subscriber(String node, String id, String filter, long expiry) {
-        ClusterClient client = new ClusterClient(world.box(node).node, 0, id).connect(1, expiry).subscribe(filter, 1);
+        ClusterClient client =
+                new ClusterClient(world.box(node).node, 0, id)
+                        .connect(1, expiry)
+                        .subscribe(filter, 1);
         world.pass(1_000);
         return client;
     }
@@ -39,13 +42,16 @@ class ClusterLeaseLossTest {
     }
 
     private void publish(String... payloads) {
-        ClusterClient publisher = new ClusterClient(world.box("n1").node, 1, "publisher").connect(100, 0);
+        ClusterClient publisher =
+                new ClusterClient(world.box("n1").node, 1, "publisher").connect(100, 0);
         List.of(payloads).forEach(payload -> publisher.publish("t", 1, payload));
         world.settle();
     }
 
     private List<String> memberRecords() {
-        return world.registries.values().keySet().stream().filter(key -> Keys.parse(key) instanceof Keys.OfMember).toList();
+        return world.registries.values().keySet().stream()
+                .filter(key -> Keys.parse(key) instanceof Keys.OfMember)
+                .toList();
     }
 
     @ParameterizedTest
@@ -172,7 +178,9 @@ class ClusterLeaseLossTest {
     @Test
     void aNodeRestoresARecordThatSomebodyElseDeleted() {
         ClusterClient plain = subscriber("n2", "plain", "t", 0);
-        world.box("n1").registry.write(Write.remove(new Keys.OfRoute("n2", "t").text()), new Outcome());
+        world.box("n1")
+                .registry
+                .write(Write.remove(new Keys.OfRoute("n2", "t").text()), new Outcome());
         world.pass(2_000);
         publish("1");
         assertThat(plain.news()).containsExactly("1");

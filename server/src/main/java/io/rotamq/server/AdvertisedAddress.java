@@ -16,11 +16,16 @@ final class AdvertisedAddress {
 
     private AdvertisedAddress() {}
 
-    /** The addresses of the interfaces that are up; bridges and tunnels, created later, come last. */
+    /**
+     * The addresses of the interfaces that are up; bridges and tunnels, created later, come last.
+     */
     static List<InetAddress> localAddresses() {
         List<InetAddress> addresses = new ArrayList<>();
         try {
-            List<NetworkInterface> all = NetworkInterface.networkInterfaces().sorted(Comparator.comparingInt(NetworkInterface::getIndex)).toList();
+            List<NetworkInterface> all =
+                    NetworkInterface.networkInterfaces()
+                            .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                            .toList();
             for (NetworkInterface each : all) {
                 if (each.isUp()) {
                     each.inetAddresses().forEach(addresses::add);
@@ -54,7 +59,11 @@ final class AdvertisedAddress {
                         .orElse(InetAddress.getLoopbackAddress());
         // An IPv6 zone means nothing on another machine.
         String address = chosen.getHostAddress().replaceFirst("%.*", "") + suffix;
-        LOG.warn("Advertising {} instead of {}; set cluster.link.advertise if other nodes cannot reach it", address, host);
+        LOG.warn(
+                "Advertising {} instead of {}; set cluster.link.advertise if other nodes cannot"
+                        + " reach it",
+                address,
+                host);
         return address;
     }
 

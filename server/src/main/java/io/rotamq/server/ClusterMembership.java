@@ -84,7 +84,12 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 new ClusterPorts(
                         settings.node(),
                         incarnation,
-AdvertisedAddress.of(advertised.isEmpty() ? settings.link().host() + ":" + link.port() : advertised, link.port(), AdvertisedAddress.localAddresses()),
+                        AdvertisedAddress.of(
+                                advertised.isEmpty()
+                                        ? settings.link().host() + ":" + link.port()
+                                        : advertised,
+                                link.port(),
+                                AdvertisedAddress.localAddresses()),
                         software,
                         registry,
                         link,

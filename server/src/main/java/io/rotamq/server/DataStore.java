@@ -1,26 +1,27 @@
 package io.rotamq.server;
 
-import java.util.List;
-import java.util.stream.Stream;
-import java.nio.file.Files;
-import io.rotamq.server.admin.HealthCheck;
-import io.rotamq.server.text.FileErrors;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.admin.Durability;
+import io.rotamq.server.admin.HealthCheck;
 import io.rotamq.server.admin.MetricsSink;
 import io.rotamq.server.admin.MetricsSource;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.SharingRules;
 import io.rotamq.server.config.StoreSettings;
+import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.Activity;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,12 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
                 storage.reserve(),
                 storage.queue(),
                 storage.writeBuffers(),
-                storage.blockCache(), FileDescriptors.ofProcess().storeFiles());
+                storage.blockCache(),
+                FileDescriptors.ofProcess().storeFiles());
+    }
+
+    Logs logs() {
+        return store::log;
     }
 
     Store store() {
@@ -140,7 +146,8 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         List<String> kept = quarantined().map(Path::toString).toList();
         return kept.isEmpty()
                 ? ""
-                : "committed writes were lost from the write-ahead log: inspect and remove " + String.join(", ", kept);
+                : "committed writes were lost from the write-ahead log: inspect and remove "
+                        + String.join(", ", kept);
     }
 
     private Stream<Path> quarantined() {
@@ -174,8 +181,16 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         gauge(sink, "commit_longest_seconds", "The longest commit", done.longestNanos() / NANOS);
         gauge(sink, "queued_bytes", "Bytes that wait for a commit", (double) store.queuedBytes());
         gauge(sink, "recovery_seconds", "Time of the recovery at the start", recoverySeconds);
-        counter(sink, "lost_writes", "Committed writes that were missing at the start", (double) store.loss().writes());
-        gauge(sink, "damaged_logs", "Damaged write-ahead logs that await an operator", (double) quarantined().count());
+        counter(
+                sink,
+                "lost_writes",
+                "Committed writes that were missing at the start",
+                (double) store.loss().writes());
+        gauge(
+                sink,
+                "damaged_logs",
+                "Damaged write-ahead logs that await an operator",
+                (double) quarantined().count());
         Store.State now = store.state();
         state(sink, "accepting", now instanceof Store.State.Accepting);
         state(sink, "nearly_full", now instanceof Store.State.NearlyFull);

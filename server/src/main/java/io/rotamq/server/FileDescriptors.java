@@ -22,8 +22,10 @@ record FileDescriptors(long limit, long open) {
     private static final int FEWEST_STORE_FILES = 20;
 
     static FileDescriptors ofProcess() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os && os.getMaxFileDescriptorCount() > 0
-                ? new FileDescriptors(os.getMaxFileDescriptorCount(), os.getOpenFileDescriptorCount())
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
+                        && os.getMaxFileDescriptorCount() > 0
+                ? new FileDescriptors(
+                        os.getMaxFileDescriptorCount(), os.getOpenFileDescriptorCount())
                 : new FileDescriptors(Long.MAX_VALUE, 0);
     }
 

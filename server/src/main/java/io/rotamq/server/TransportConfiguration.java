@@ -1,8 +1,5 @@
 package io.rotamq.server;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.LimitSettings;
@@ -19,6 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Translates what an operator configured into listeners. */
 final class TransportConfiguration {
@@ -68,12 +68,17 @@ final class TransportConfiguration {
     private static int maxConnections(Configuration configuration) {
         int configured = configuration.limits().maxConnections();
         FileDescriptors descriptors = FileDescriptors.ofProcess();
-        int possible = descriptors.connections(configuration.storage().enabled(), configuration.cluster().enabled());
+        int possible =
+                descriptors.connections(
+                        configuration.storage().enabled(), configuration.cluster().enabled());
         if (possible < configured) {
-            LOG.atLevel(possible < FEW_CONNECTIONS ? Level.WARN : Level.INFO).log(
-                    "Accepting at most {} connections, not limits.max-connections ({}): the"
-                            + " process may open only {} files (ulimit -n, LimitNOFILE)",
-                    possible, configured, descriptors.limit());
+            LOG.atLevel(possible < FEW_CONNECTIONS ? Level.WARN : Level.INFO)
+                    .log(
+                            "Accepting at most {} connections, not limits.max-connections ({}): the"
+                                    + " process may open only {} files (ulimit -n, LimitNOFILE)",
+                            possible,
+                            configured,
+                            descriptors.limit());
         }
         return Math.min(configured, possible);
     }

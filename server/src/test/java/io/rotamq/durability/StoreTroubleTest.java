@@ -56,9 +56,16 @@ class StoreTroubleTest {
     @Test
     void connectionsCannotTakeTheDescriptorsThatTheStoreNeeds() throws IOException {
         Path log = data.resolve("log");
-        List<String> limited = List.of("sh", "-c", "exec prlimit --nofile=1024 \"$@\" 2>\"$0\"", log.toString());
+        List<String> limited =
+                List.of("sh", "-c", "exec prlimit --nofile=1024 \"$@\" 2>\"$0\"", log.toString());
         List<Socket> crowd = new ArrayList<>();
-        try (BrokerProcess broker = BrokerProcess.start(limited, data, BrokerProcess.ADMINISTERED, "storage.write-buffers=8MiB", "limits.connect-timeout=2m");
+        try (BrokerProcess broker =
+                        BrokerProcess.start(
+                                limited,
+                                data,
+                                BrokerProcess.ADMINISTERED,
+                                "storage.write-buffers=8MiB",
+                                "limits.connect-timeout=2m");
                 RawClient publisher = publisherForOfflineReader(broker);
                 Admin admin = broker.admin()) {
             for (int i = 0; i < 1_000; i++) {
@@ -71,7 +78,13 @@ class StoreTroubleTest {
                 assertThat(publisher.publish("jobs", "x".repeat(500_000), 1).code()).isZero();
             }
             assertThat(admin.ready().text()).startsWith("ready");
-            await().untilAsserted(() -> assertThat(log).content().contains("may open only 1024 files", "too_many_connections"));
+            await().untilAsserted(
+                            () ->
+                                    assertThat(log)
+                                            .content()
+                                            .contains(
+                                                    "may open only 1024 files",
+                                                    "too_many_connections"));
         } finally {
             for (Socket socket : crowd) {
                 socket.close();
@@ -92,7 +105,9 @@ class StoreTroubleTest {
 
     private static Path find(Path directory, String part) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.getFileName().toString().contains(part)).findFirst().orElseThrow();
+            return files.filter(file -> file.getFileName().toString().contains(part))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 }

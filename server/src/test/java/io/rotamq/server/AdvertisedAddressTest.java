@@ -29,14 +29,18 @@ class AdvertisedAddressTest {
         "[2001:db8::2]:9000, [2001:db8::2]:9000"
     })
     void replacesAWildcardAndAddsAMissingPort(String configured, String advertised) {
-        List<InetAddress> local = Stream.of("127.0.0.1", "fe80::1", "2001:db8::1", "192.0.2.7", "198.51.100.1").map(InetAddress::ofLiteral).toList();
+        List<InetAddress> local =
+                Stream.of("127.0.0.1", "fe80::1", "2001:db8::1", "192.0.2.7", "198.51.100.1")
+                        .map(InetAddress::ofLiteral)
+                        .toList();
         assertThat(AdvertisedAddress.of(configured, 7883, local)).isEqualTo(advertised);
     }
 
     @Test
     void aNodeAdvertisesAnAddressOfItsMachine() throws Exception {
         LoadedConfiguration loaded = read("cluster.link.advertise=0.0.0.0", "cluster.link.port=0");
-        try (ClusterMembership membership = ClusterMembership.open(loaded.configuration(), "test")) {
+        try (ClusterMembership membership =
+                ClusterMembership.open(loaded.configuration(), "test")) {
             String host = membership.ports().address().replaceFirst(":\\d+$", "");
             assertThat(InetAddress.ofLiteral(host)).isIn(AdvertisedAddress.localAddresses());
         }
@@ -45,11 +49,16 @@ class AdvertisedAddressTest {
     @Test
     void warnsOfALinkThatIsOpenToTheNetworkWithoutTls() throws ConfigurationException {
         assertThat(read().warnings()).isEmpty();
-        assertThat(read("cluster.link.host=0.0.0.0").warnings()).singleElement().asString().contains("cluster.link.host", "without TLS", "inject messages");
+        assertThat(read("cluster.link.host=0.0.0.0").warnings())
+                .singleElement()
+                .asString()
+                .contains("cluster.link.host", "without TLS", "inject messages");
     }
 
     private static LoadedConfiguration read(String... settings) throws ConfigurationException {
-        Stream<String> all = Stream.concat(Stream.of("cluster.enabled=true", "cluster.node=N1"), Stream.of(settings));
+        Stream<String> all =
+                Stream.concat(
+                        Stream.of("cluster.enabled=true", "cluster.node=N1"), Stream.of(settings));
         return ConfigurationReader.read(null, Map.of(), all.map(Assignment::set).toList());
     }
 }

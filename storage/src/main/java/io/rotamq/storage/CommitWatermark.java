@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * stops replaying at the first bad record and cannot tell a torn tail, which was never
  * acknowledged, from damage. A recovery that ends below the watermark has lost committed writes.
  *
- * <p>The file is not synced: after a power cut it may be too low, which raises no false alarm.
- * Used by one thread at a time.
+ * <p>The file is not synced: after a power cut it may be too low, which raises no false alarm. Used
+ * by one thread at a time.
  */
 final class CommitWatermark implements AutoCloseable {
     static final String FILE = "watermark";
@@ -28,7 +28,12 @@ final class CommitWatermark implements AutoCloseable {
     private boolean failing;
 
     CommitWatermark(Path directory) throws IOException {
-        file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        file =
+                FileChannel.open(
+                        directory.resolve(FILE),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE);
     }
 
     /** The recorded sequence number; 0 if there is none, as in a backup. */

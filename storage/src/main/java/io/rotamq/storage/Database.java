@@ -44,7 +44,12 @@ final class Database implements AutoCloseable {
     private DataLoss loss = DataLoss.NONE;
 
     private Database(
-            StorageSettings settings, Premises premises, Tuning tuning, RocksDB rocks, List<ColumnFamilyHandle> handles) throws IOException {
+            StorageSettings settings,
+            Premises premises,
+            Tuning tuning,
+            RocksDB rocks,
+            List<ColumnFamilyHandle> handles)
+            throws IOException {
         this.watermark = new CommitWatermark(settings.directory());
         this.syncsCommits = settings.sync() == Sync.COMMIT;
         this.premises = premises;
@@ -81,9 +86,9 @@ final class Database implements AutoCloseable {
         WalQuarantine quarantine = new WalQuarantine(settings.directory());
         try {
             if (!premises.isNew()) {
- ManifestCheck.verify(premises.database());
- checkColumns(path);
-}
+                ManifestCheck.verify(premises.database());
+                checkColumns(path);
+            }
             quarantine.prepare();
             RocksDB rocks = RocksDB.open(tuning.database(), path, descriptors(tuning), handles);
             premises.complete();

@@ -28,7 +28,8 @@ final class ManifestCheck {
     private ManifestCheck() {}
 
     static void verify(Path database) throws IOException, RocksDBException {
-        String name = Files.readString(database.resolve("CURRENT"), StandardCharsets.ISO_8859_1).strip();
+        String name =
+                Files.readString(database.resolve("CURRENT"), StandardCharsets.ISO_8859_1).strip();
         if (!name.matches("MANIFEST-\\d+") || !Files.exists(database.resolve(name))) {
             return; // RocksDB reports that
         }
@@ -58,6 +59,7 @@ final class ManifestCheck {
         }
         CRC32C checksum = new CRC32C();
         checksum.update(block.array(), at + TYPE_AT, 1 + block.getChar(at + LENGTH_AT));
-        return Integer.rotateRight((int) checksum.getValue(), 15) + CHECKSUM_MASK == block.getInt(at);
+        return Integer.rotateRight((int) checksum.getValue(), 15) + CHECKSUM_MASK
+                == block.getInt(at);
     }
 }

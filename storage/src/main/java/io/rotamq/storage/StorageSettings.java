@@ -18,12 +18,19 @@ public record StorageSettings(
         long reserve,
         long queueLimit,
         long writeBuffers,
-        long blockCache, int openFiles) {
+        long blockCache,
+        int openFiles) {
     public static final int OPEN_FILES = 512;
 
     private static final long MIB = 1 << 20;
 
-    public StorageSettings(Path directory, Sync sync, long reserve, long queueLimit, long writeBuffers, long blockCache) {
+    public StorageSettings(
+            Path directory,
+            Sync sync,
+            long reserve,
+            long queueLimit,
+            long writeBuffers,
+            long blockCache) {
         this(directory, sync, reserve, queueLimit, writeBuffers, blockCache, OPEN_FILES);
     }
 
@@ -33,6 +40,7 @@ public record StorageSettings(
     }
 
     public StorageSettings withReserve(long bytes) {
-        return new StorageSettings(directory, sync, bytes, queueLimit, writeBuffers, blockCache, openFiles);
+        return new StorageSettings(
+                directory, sync, bytes, queueLimit, writeBuffers, blockCache, openFiles);
     }
 }

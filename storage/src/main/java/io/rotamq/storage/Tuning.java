@@ -1,9 +1,9 @@
 package io.rotamq.storage;
 
-import java.util.Properties;
 import io.rotamq.core.port.Store.Kind;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;

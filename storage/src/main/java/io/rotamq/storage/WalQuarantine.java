@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 final class WalQuarantine {
     private static final Logger LOG = LoggerFactory.getLogger(WalQuarantine.class);
     private static final String DAMAGED = "damaged-";
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     private final Path store;
     private final Path pending;
@@ -61,7 +62,9 @@ final class WalQuarantine {
 
     /** Keeps the files, with a report, until an operator removes them. */
     void keep(long lostWrites) throws IOException {
-        String report = "the write-ahead log was damaged or missing: %d committed writes are lost".formatted(lostWrites);
+        String report =
+                "the write-ahead log was damaged or missing: %d committed writes are lost"
+                        .formatted(lostWrites);
         Path target = store.resolve(DAMAGED + TIME.format(Instant.now()));
         LOG.error("{}; what remains of the log is kept in {}", report, target);
         Files.writeString(Files.createDirectories(pending).resolve("report.txt"), report + "\n");

@@ -49,7 +49,8 @@ class DamagedLogTest {
         Files.write(log, bytes);
         DataLoss loss = recover();
         assertThat(loss.writes()).isPositive();
-        assertThat(loss.quarantined().getFirst().resolve(log.getFileName())).hasBinaryContent(bytes);
+        assertThat(loss.quarantined().getFirst().resolve(log.getFileName()))
+                .hasBinaryContent(bytes);
     }
 
     @Test
@@ -130,7 +131,8 @@ class DamagedLogTest {
     /** Every committed write is either there or counted. */
     private DataLoss recover() {
         try (RocksDbStore store = RocksDbStore.open(settings(directory))) {
-            assertThat(Recorder.all(store, Kind.META).size() + store.loss().writes()).isEqualTo(WRITES);
+            assertThat(Recorder.all(store, Kind.META).size() + store.loss().writes())
+                    .isEqualTo(WRITES);
             return store.loss();
         }
     }

@@ -60,7 +60,12 @@ public final class Cluster {
         this.ports = ports;
         this.node = node;
         this.neighbours = new Neighbours(node, peers, ports.link(), this::dead);
-        this.index = new Index(ports, peers, neighbours, new PlaceholderMembers(node, ports, this::sessionExists));
+        this.index =
+                new Index(
+                        ports,
+                        peers,
+                        neighbours,
+                        new PlaceholderMembers(node, ports, this::sessionExists));
         this.announcements = new Announcements(ports.node(), ports.registry());
         node.routes().laneKeeper(this::attend);
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
@@ -401,7 +406,8 @@ public final class Cluster {
                     ownerFacts.changed(change, revision);
                 } else if (isOfRules(key)) {
                     rules.add(change);
-                } else if (change instanceof Change.Removed && ports.node().equals(Index.node(key))) {
+                } else if (change instanceof Change.Removed
+                        && ports.node().equals(Index.node(key))) {
                     announcements.removed(change.key(), revision);
                 } else if (change instanceof Change.Written(Entry entry)
                         && ports.node().equals(Index.node(key))) {

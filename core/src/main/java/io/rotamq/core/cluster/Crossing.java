@@ -1,12 +1,12 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Ids;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Hold;
 import io.rotamq.core.share.Member;

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import java.util.stream.Stream;
 import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +90,8 @@ final class Index {
     synchronized void changed(List<Change> changes) {
         // Nodes first: the keys that go in the same revision went with the lease.
         for (Change change : changes) {
-            if (change instanceof Change.Removed(String key) && Keys.parse(key) instanceof Keys.OfNode) {
+            if (change instanceof Change.Removed(String key)
+                    && Keys.parse(key) instanceof Keys.OfNode) {
                 removed(key, true);
             }
         }
@@ -138,7 +139,8 @@ final class Index {
             }
             case Keys.OfMember member when peers.get(member.node()).isLive() -> {
                 MemberRecord record = MemberRecord.parse(entry.value());
-                neighbours.member(peers.get(member.node()), member.group(), member.clientId(), entry, record);
+                neighbours.member(
+                        peers.get(member.node()), member.group(), member.clientId(), entry, record);
                 placeholders.remove(member);
             }
             case Keys.OfMember _ -> linger(entry);
@@ -151,14 +153,19 @@ final class Index {
     }
 
     private Stream<Entry> entriesOf(Peer peer) {
-        return entries.values().stream().filter(entry -> peer.name().equals(node(Keys.parse(entry.key())))).sorted(BY_AGE);
+        return entries.values().stream()
+                .filter(entry -> peer.name().equals(node(Keys.parse(entry.key()))))
+                .sorted(BY_AGE);
     }
 
     /** Whether a record predates its node's registration, or the node has none. */
     private boolean isLeftOver(String key) {
         Entry record = entries.get(key);
-        Entry registration = entries.get(new Keys.OfNode(Objects.requireNonNull(node(Keys.parse(key)))).text());
-        return record == null || registration == null || record.revision() < registration.revision();
+        Entry registration =
+                entries.get(new Keys.OfNode(Objects.requireNonNull(node(Keys.parse(key)))).text());
+        return record == null
+                || registration == null
+                || record.revision() < registration.revision();
     }
 
     /** A record is gone; {@code lost} unless its node is known to have ended the subscription. */
@@ -187,7 +194,8 @@ final class Index {
         lingering = true;
         switch (Keys.parse(entry.key())) {
             case Keys.OfRoute route -> staleRoutes.add(route);
-            case Keys.OfMember member -> placeholders.add(member, MemberRecord.parse(entry.value()));
+            case Keys.OfMember member ->
+                    placeholders.add(member, MemberRecord.parse(entry.value()));
             case null, default -> {}
         }
     }

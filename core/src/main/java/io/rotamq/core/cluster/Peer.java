@@ -1,12 +1,11 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.port.LogSubject;
-import java.util.function.BiConsumer;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Identities;
 import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Recognition;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.share.Group;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * their backlogs and go on collecting. A placeholder lasts as long as its session, plus a grace
  * period in which the node can register again or the client can subscribe elsewhere.
  *
- * <p>Records of persistent members are not leased, so the surviving nodes remove them here.
- * Guarded by the monitor of {@link Index}.
+ * <p>Records of persistent members are not leased, so the surviving nodes remove them here. Guarded
+ * by the monitor of {@link Index}.
  */
 final class PlaceholderMembers {
     private static final long NOT_STARTED = Long.MAX_VALUE;
@@ -58,12 +58,14 @@ final class PlaceholderMembers {
             return;
         }
         Member member =
-                node.routes().admit(
-                        filter,
-                        new OfflineSession(key.node(), key.clientId(), record.durable(), new Window()),
-                        Grant.of(record.qos(), false, false, 0, 0),
-                        KeyFilter.of(record.keys()),
-                        made -> made.group().admit(made, Roster.ELSEWHERE | ++places));
+                node.routes()
+                        .admit(
+                                filter,
+                                new OfflineSession(
+                                        key.node(), key.clientId(), record.durable(), new Window()),
+                                Grant.of(record.qos(), false, false, 0, 0),
+                                KeyFilter.of(record.keys()),
+                                made -> made.group().admit(made, Roster.ELSEWHERE | ++places));
         placeholders.put(key, new Placeholder(key, member));
     }
 
@@ -89,9 +91,13 @@ final class PlaceholderMembers {
                 continue;
             }
             placeholder.deadline = Math.min(placeholder.deadline, now + grace);
-            Set<String> joined = clients.computeIfAbsent(placeholder.member.group(), PlaceholderMembers::realMembers);
-            boolean nodeIsBack = records.containsKey(new Keys.OfNode(placeholder.key.node()).text());
-            boolean replaced = nodeIsBack ? !joined.isEmpty() : joined.contains(placeholder.key.clientId());
+            Set<String> joined =
+                    clients.computeIfAbsent(
+                            placeholder.member.group(), PlaceholderMembers::realMembers);
+            boolean nodeIsBack =
+                    records.containsKey(new Keys.OfNode(placeholder.key.node()).text());
+            boolean replaced =
+                    nodeIsBack ? !joined.isEmpty() : joined.contains(placeholder.key.clientId());
             if (replaced || now >= placeholder.deadline) {
                 expire(placeholder, record);
             }
@@ -104,7 +110,8 @@ final class PlaceholderMembers {
         } else if (!placeholder.deleting) {
             placeholder.deleting = true;
             // Conditional, because its node may be back and have rewritten it.
-            registry.write(new Registry.Write(record.key(), null, record.revision(), false), placeholder);
+            registry.write(
+                    new Registry.Write(record.key(), null, record.revision(), false), placeholder);
         }
     }
 
@@ -151,7 +158,8 @@ final class PlaceholderMembers {
     }
 
     /** Never chosen: its window stays closed and nothing can be queued for it. */
-    private record OfflineSession(String node, String clientId, boolean isDurable, Window window) implements Recipient {
+    private record OfflineSession(String node, String clientId, boolean isDurable, Window window)
+            implements Recipient {
         @Override
         public int shard() {
             return -1;

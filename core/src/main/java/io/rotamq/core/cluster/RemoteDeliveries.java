@@ -238,7 +238,8 @@ final class RemoteDeliveries {
 
     /** On a congested link a second copy would only queue behind the first. */
     private boolean isOverdue(ToMember delivery, long now) {
-        return now - delivery.sentAt >= timeout && link.sinceCongested(delivery.peer.name()) >= timeout;
+        return now - delivery.sentAt >= timeout
+                && link.sinceCongested(delivery.peer.name()) >= timeout;
     }
 
     /** An answer may have found no room: the peer knows the message and repeats it. */

@@ -40,8 +40,13 @@ final class StaleRoutes {
 
     /** A grace period starts at the first call after {@link #add}, whose thread has no clock. */
     List<Keys.OfRoute> removeExpired(long now) {
-        deadlines.replaceAll((_, deadline) -> deadline == NOT_STARTED ? Long.valueOf(now + grace) : deadline);
-        List<Keys.OfRoute> expired = deadlines.entrySet().stream().filter(each -> each.getValue() <= now).map(Map.Entry::getKey).toList();
+        deadlines.replaceAll(
+                (_, deadline) -> deadline == NOT_STARTED ? Long.valueOf(now + grace) : deadline);
+        List<Keys.OfRoute> expired =
+                deadlines.entrySet().stream()
+                        .filter(each -> each.getValue() <= now)
+                        .map(Map.Entry::getKey)
+                        .toList();
         expired.forEach(deadlines::remove);
         return expired;
     }

@@ -45,8 +45,8 @@ final class ToNodes {
         long since;
 
         Course(Peer peer) {
- this.peer = peer;
-}
+            this.peer = peer;
+        }
     }
 
     ToNodes(LocalShard home, Link link, Ids ids, Passages passages, ClusterSettings settings) {
@@ -166,7 +166,9 @@ final class ToNodes {
     /** An answer may have found no room: the peer knows the message and repeats it. */
     private void askAgain(Course course, long now) {
         for (ToNode departure : course.open.values()) {
-            if (!departure.sent || now - departure.sentAt < settings.answerTimeout() || link.sinceCongested(course.peer.name()) < settings.answerTimeout()) {
+            if (!departure.sent
+                    || now - departure.sentAt < settings.answerTimeout()
+                    || link.sinceCongested(course.peer.name()) < settings.answerTimeout()) {
                 return;
             }
             if (!transmit(departure)) {

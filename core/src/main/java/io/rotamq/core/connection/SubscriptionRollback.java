@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,8 @@ final class SubscriptionRollback {
         this.cluster = cluster;
         this.session = session;
         for (int i = 0; cluster != null && i < subscribe.requests().size(); i++) {
-            SubscriptionFilter filter = SubscriptionFilter.parse(subscribe.requests().get(i).filter());
+            SubscriptionFilter filter =
+                    SubscriptionFilter.parse(subscribe.requests().get(i).filter());
             if (filter != null && session.subscription(filter) == null) {
                 created.put(i, filter);
             }
@@ -53,7 +53,11 @@ final class SubscriptionRollback {
                 session.unsubscribe(each.getValue());
                 codes.set(each.getKey(), ReasonCode.QUOTA_EXCEEDED);
                 details = Details.reason(reason);
-                meter.refuse(Operation.SUBSCRIBE, ReasonCode.QUOTA_EXCEEDED, session, each.getValue() + ": " + reason);
+                meter.refuse(
+                        Operation.SUBSCRIBE,
+                        ReasonCode.QUOTA_EXCEEDED,
+                        session,
+                        each.getValue() + ": " + reason);
             }
         }
         return new Suback(granted.packetId(), codes, details);

@@ -1,6 +1,5 @@
 package io.rotamq.core.recovery;
 
-import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.Stored;
@@ -8,6 +7,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Archive;
@@ -79,7 +79,9 @@ public final class BacklogRecovery {
         } else {
             BacklogRecord.delete(repairs, record.group(), record.message());
             loop.meter()
-                    .drop(record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED, LogSubject.of("group", record.group()));
+                    .drop(
+                            record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED,
+                            LogSubject.of("group", record.group()));
         }
     }
 
@@ -154,7 +156,8 @@ public final class BacklogRecovery {
     }
 
     private void drop(Orphan orphan) {
-        loop.meter().drop(DropReason.GROUP_ENDED, LogSubject.of("group", orphan.group().toString()));
+        loop.meter()
+                .drop(DropReason.GROUP_ENDED, LogSubject.of("group", orphan.group().toString()));
         Objects.requireNonNull(loop.storage().archive())
                 .drop(Objects.requireNonNull(orphan.pending().keep()));
     }

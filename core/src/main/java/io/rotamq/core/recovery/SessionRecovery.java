@@ -1,6 +1,5 @@
 package io.rotamq.core.recovery;
 
-import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
@@ -11,6 +10,7 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.session.Restoration;
 import io.rotamq.core.session.Session;
@@ -132,7 +132,11 @@ final class SessionRecovery {
         if (transferred.contains(record.session())) {
             Meter meter = shards.getFirst().loop().meter();
             if (!shared || !qos1) {
-                meter.drop(DropReason.UNCERTAIN, 1, LogSubject.NODE, "its session was migrating when the node stopped");
+                meter.drop(
+                        DropReason.UNCERTAIN,
+                        1,
+                        LogSubject.NODE,
+                        "its session was migrating when the node stopped");
                 return;
             }
             meter.count(Counter.CLUSTER_UNCERTAIN);

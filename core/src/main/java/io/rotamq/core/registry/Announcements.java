@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node tells the others by the registry: that it is there, for which filters it has plain
- * subscribers, who is a member of which group. All of it is leased except the members with persistent sessions, which outlive their node. Shards say what changes, and
- * what the registry does not hold is written again until it does. Everything under the monitor;
- * writes of one key are handed over in the order of the changes.
+ * subscribers, who is a member of which group. All of it is leased except the members with
+ * persistent sessions, which outlive their node. Shards say what changes, and what the registry
+ * does not hold is written again until it does. Everything under the monitor; writes of one key are
+ * handed over in the order of the changes.
  */
 public final class Announcements implements Announcer {
     private static final long RETRY = 1_000;
@@ -201,7 +202,8 @@ public final class Announcements implements Announcer {
         if (registration == null || !registration.held) {
             return;
         }
-        for (Fact fact : written.equals(registration) ? List.copyOf(facts.values()) : List.of(written)) {
+        for (Fact fact :
+                written.equals(registration) ? List.copyOf(facts.values()) : List.of(written)) {
             if (fact.held && fact.value != null && fact.revision < registration.revision) {
                 write(fact);
             }
@@ -234,8 +236,8 @@ public final class Announcements implements Announcer {
     public synchronized void leaseLost() {
         latest = 0;
         if (registration != null) {
- write(registration);
-}
+            write(registration);
+        }
         for (Fact fact : List.copyOf(facts.values())) {
             if (!fact.equals(registration)) {
                 write(fact);

@@ -280,7 +280,8 @@ public record ClusterSettings(
         if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
             values.warn(
                     LINK_HOST,
-                    link.host() + " exposes the node link without TLS: anyone on the network can read"
+                    link.host()
+                            + " exposes the node link without TLS: anyone on the network can read"
                             + " and inject messages and sessions; set cluster.link.ca,"
                             + " cluster.link.certificate and cluster.link.private-key");
         }

@@ -1,14 +1,14 @@
 package io.rotamq.server.net;
 
-import java.net.InetSocketAddress;
-import io.rotamq.core.port.Meter;
-import io.rotamq.core.port.EventType;
-import io.rotamq.core.port.LogSubject;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.Meter;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Sharable
 final class Admission extends ChannelInboundHandlerAdapter {
-    private static final EventType REFUSED = new EventType("connect_refused", "too_many_connections", true);
+    private static final EventType REFUSED =
+            new EventType("connect_refused", "too_many_connections", true);
 
     private final Meter meter;
     private final String explanation;
@@ -30,7 +31,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     Admission(int limit, TransportCounters counters, Meter meter) {
         this.meter = meter;
-        this.explanation = limit + " connections are open: raise limits.max-connections or ulimit -n";
+        this.explanation =
+                limit + " connections are open: raise limits.max-connections or ulimit -n";
         this.limit = limit;
         this.counters = counters;
     }
@@ -52,7 +54,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     /** Without the port, so that one host's attempts are summarised together. */
     private static String host(Channel connection) {
-        return connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "unknown";
+        return connection.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getHostString()
+                : "unknown";
     }
 
     private void leave() {

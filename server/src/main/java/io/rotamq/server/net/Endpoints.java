@@ -31,7 +31,9 @@ public final class Endpoints {
         this.loops = loops;
         this.limits = limits;
         this.tls = tls;
-        this.admission = new Admission(limits.maxConnections(), loops.counters(), loops.loop(0).shard().meter());
+        this.admission =
+                new Admission(
+                        limits.maxConnections(), loops.counters(), loops.loop(0).shard().meter());
     }
 
     /**
