@@ -177,7 +177,8 @@ public final class Relocation {
             meeting.heard(port.now());
         }
         for (DeliveryRecord record : luggage.deliveries()) {
-            Message message = messages.get(record.message());
+            // Once per message: the current subscriptions decide its copies and their options.
+            Message message = messages.remove(record.message());
             if (message == null) {
                 continue;
             }
@@ -185,7 +186,7 @@ public final class Relocation {
                 port.meter().drop(DropReason.SESSION_ENDED);
             } else if (meeting == null || meeting.admits(message)) {
                 boolean sure = meeting != null && meeting.isSureOf(message, following, port.now());
-                deliver(message, Restoration.grant(record.terms()), sure);
+                session.plainGrants(message).forEach(grant -> deliver(message, grant, sure));
             }
         }
     }
