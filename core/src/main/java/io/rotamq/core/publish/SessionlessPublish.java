@@ -12,8 +12,6 @@ import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.mqtt.topic.TopicName;
-import org.jspecify.annotations.Nullable;
 
 /** One publish without an MQTT session, until it is answered. Owned by its shard. */
 public final class SessionlessPublish implements ThrottledPublishers.Throttled {
@@ -26,7 +24,6 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private final AckQueue acks = new AckQueue((_, storeFailed) -> answer(storeFailed));
     private boolean matched;
     private LogSubject subject = LogSubject.NODE;
-    private @Nullable TopicName topic;
 
     public SessionlessPublish(
             PublishPipeline pipeline,
@@ -53,9 +50,13 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
 
     public void publish(Publish publish, Publisher publisher) {
         subject = LogSubject.of("client", publisher.clientId());
-        topic = publish.topic();
+
         if (TopicPermissions.isReserved(publish.topic())) {
-            meter.refuse(Operation.PUBLISH, ReasonCode.NOT_AUTHORIZED, subject, topic);
+            meter.refuse(
+                    Operation.PUBLISH,
+                    ReasonCode.NOT_AUTHORIZED,
+                    subject,
+                    TopicPermissions.RESERVED_TOPIC + ": " + publish.topic());
             callback.forbidden(TopicPermissions.RESERVED_TOPIC);
             return;
         }
@@ -102,7 +103,8 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     }
 
     private void refuse(Refused refused) {
-        meter.drop(refused.dropReason(), 1, subject, topic);
+        meter.refusePublish(
+                refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, subject, refused.reason());
         callback.refused(refused.reason());
     }
 }

@@ -183,7 +183,7 @@ public final class Relocation {
                 continue;
             }
             if (!matches(message)) {
-                port.meter().drop(DropReason.SESSION_ENDED);
+                port.meter().drop(DropReason.SESSION_ENDED, 1, session, message.topic());
             } else if (meeting == null || meeting.admits(message)) {
                 boolean sure = meeting != null && meeting.isSureOf(message, following, port.now());
                 session.plainGrants(message).forEach(grant -> deliver(message, grant, sure));
@@ -196,7 +196,7 @@ public final class Relocation {
      */
     private void deliver(Message message, Grant grant, boolean sure) {
         if (!sure && grant.qosOf(message) == 2) {
-            port.meter().drop(DropReason.UNCERTAIN);
+            port.meter().drop(DropReason.UNCERTAIN, 1, session, message.topic());
             return;
         }
         if (!sure) {
