@@ -77,7 +77,7 @@ public final class SubscribeHandler {
         List<ReasonCode> codes = new ArrayList<>(subscribe.requests().size());
         List<Subscription> replays = new ArrayList<>(0);
         String problem = null;
-        KeyFilter keys = keyFilter(subscribe);
+        KeyFilter keys = keyFilter(subscribe); SubscriptionRollback rollback = new SubscriptionRollback(cluster, subscribe, peer.session());
         for (SubscribeRequest request : subscribe.requests()) {
             Grantable grantable = examine(request, peer);
             Answer answer =
@@ -109,9 +109,9 @@ public final class SubscribeHandler {
         if (peer.session().isDurable()) {
             // That they are owed is on record before the client is told that it has subscribed.
             replay(replays, peer.session());
-            acknowledge(subscribe, suback, since, client, peer);
+            acknowledge(subscribe, suback, since, client, peer, rollback);
         } else {
-            acknowledge(subscribe, suback, since, client, peer);
+            acknowledge(subscribe, suback, since, client, peer, rollback);
             replay(replays, peer.session());
         }
     }
@@ -121,8 +121,7 @@ public final class SubscribeHandler {
             Subscribe subscribe,
             Suback suback,
             long since,
-            ClientConnection client,
-            ConnectionState peer) {
+            ClientConnection client, ConnectionState peer, SubscriptionRollback rollback) {
 
         if (cluster == null) {
             client.send(suback, since);
@@ -130,7 +129,7 @@ public final class SubscribeHandler {
         }
         List<SubscriptionFilter> granted = granted(subscribe, suback.reasonCodes());
         String clientId = peer.session().clientId();
-        DeferredSuback.send(loop, cluster, clientId, granted, () -> client.send(suback, since));
+        DeferredSuback.send(loop, cluster, clientId, granted, () -> client.send(rollback.apply(suback, client, loop.meter()), since));
     }
 
     private void replay(List<Subscription> subscriptions, Session session) {
