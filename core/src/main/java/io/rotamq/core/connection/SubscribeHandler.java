@@ -77,7 +77,9 @@ public final class SubscribeHandler {
         List<ReasonCode> codes = new ArrayList<>(subscribe.requests().size());
         List<Subscription> replays = new ArrayList<>(0);
         String problem = null;
-        KeyFilter keys = keyFilter(subscribe); SubscriptionRollback rollback = new SubscriptionRollback(cluster, subscribe, peer.session());
+        KeyFilter keys = keyFilter(subscribe);
+        SubscriptionRollback rollback =
+                new SubscriptionRollback(cluster, subscribe, peer.session());
         for (SubscribeRequest request : subscribe.requests()) {
             Grantable grantable = examine(request, peer);
             Answer answer =
@@ -121,7 +123,9 @@ public final class SubscribeHandler {
             Subscribe subscribe,
             Suback suback,
             long since,
-            ClientConnection client, ConnectionState peer, SubscriptionRollback rollback) {
+            ClientConnection client,
+            ConnectionState peer,
+            SubscriptionRollback rollback) {
 
         if (cluster == null) {
             client.send(suback, since);
@@ -129,7 +133,12 @@ public final class SubscribeHandler {
         }
         List<SubscriptionFilter> granted = granted(subscribe, suback.reasonCodes());
         String clientId = peer.session().clientId();
-        DeferredSuback.send(loop, cluster, clientId, granted, () -> client.send(rollback.apply(suback, client, loop.meter()), since));
+        DeferredSuback.send(
+                loop,
+                cluster,
+                clientId,
+                granted,
+                () -> client.send(rollback.apply(suback, client, loop.meter()), since));
     }
 
     private void replay(List<Subscription> subscriptions, Session session) {
