@@ -9,6 +9,7 @@ import io.rotamq.server.admin.Durability;
 import io.rotamq.server.admin.HealthCheck;
 import io.rotamq.server.admin.MetricsSink;
 import io.rotamq.server.admin.MetricsSource;
+import io.rotamq.server.config.ColdTierSettings;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.SharingRules;
 import io.rotamq.server.config.StoreSettings;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,12 +34,19 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     private static final double NANOS = 1e9;
 
     private final RocksDbStore store;
+    private final ColdStorage cold;
     private final Path directory;
     private volatile double recoverySeconds;
 
-    private DataStore(RocksDbStore store, Path directory) {
+    private DataStore(RocksDbStore store, Path directory, ColdTierSettings coldTier) {
         this.store = store;
         this.directory = directory;
+        try {
+            this.cold = ColdStorage.open(store, coldTier);
+        } catch (StoreException e) {
+            store.close();
+            throw e;
+        }
     }
 
     /**
@@ -52,7 +61,8 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         }
         StorageSettings settings = settings(configuration);
         try {
-            return new DataStore(opener.open(settings), settings.directory());
+            return new DataStore(
+                    opener.open(settings), settings.directory(), configuration.storage().cold());
         } catch (StoreException e) {
             throw new StartException("storage: " + e.getMessage(), e);
         }
@@ -71,7 +81,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     }
 
     Logs logs() {
-        return store::log;
+        return cold.logs();
     }
 
     Store store() {
@@ -140,9 +150,15 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         };
     }
 
-    /** A loss stays visible, across restarts too, until an operator has removed its directory. */
     @Override
     public String problem() {
+        return Stream.of(lossProblem(), cold.problem())
+                .filter(problem -> !problem.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** A loss stays visible, across restarts too, until an operator has removed its directory. */
+    private String lossProblem() {
         List<String> kept = quarantined().map(Path::toString).toList();
         return kept.isEmpty()
                 ? ""
@@ -168,6 +184,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
 
     @Override
     public void collect(MetricsSink sink) {
+        cold.collect(sink);
         Activity done = store.activity();
         counter(sink, "entries", "Entries stored or deleted", (double) done.entries());
         counter(sink, "bytes", "Bytes of the batches that were committed", (double) done.bytes());
@@ -217,6 +234,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     /** Commits what is left and gives the directory back. */
     @Override
     public void close() {
+        cold.close();
         store.close();
     }
 }

@@ -3,7 +3,7 @@ package io.rotamq.server.config;
 import static io.rotamq.server.config.Quantities.GIB;
 import static io.rotamq.server.config.Quantities.MIB;
 
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * How what outlives the process is kept, below {@code node.data}.
@@ -14,9 +14,27 @@ import java.util.List;
  * @param queue what may wait for the disk; bytes
  * @param writeBuffers memory outside of the heap for what is not in files yet; bytes
  * @param blockCache memory outside of the heap for what was read; bytes
+ * @param cold where old records of streams go
  */
 public record StoreSettings(
-        boolean enabled, Sync sync, long reserve, long queue, long writeBuffers, long blockCache) {
+        boolean enabled,
+        Sync sync,
+        long reserve,
+        long queue,
+        long writeBuffers,
+        long blockCache,
+        ColdTierSettings cold) {
+    /** Without a cold tier. */
+    public StoreSettings(
+            boolean enabled,
+            Sync sync,
+            long reserve,
+            long queue,
+            long writeBuffers,
+            long blockCache) {
+        this(enabled, sync, reserve, queue, writeBuffers, blockCache, ColdTierSettings.NONE);
+    }
+
     /** When something counts as safe. */
     public enum Sync {
         COMMIT,
@@ -69,15 +87,25 @@ public record StoreSettings(
             new Section(
                     "Storage",
                     "",
-                    List.of(ENABLED, SYNC, RESERVE, QUEUE, WRITE_BUFFERS, BLOCK_CACHE));
+                    Stream.concat(
+                                    Stream.<Setting<?>>of(
+                                            ENABLED,
+                                            SYNC,
+                                            RESERVE,
+                                            QUEUE,
+                                            WRITE_BUFFERS,
+                                            BLOCK_CACHE),
+                                    ColdTierSettings.ALL.stream())
+                            .toList());
 
-    static StoreSettings of(Values values) {
+    static StoreSettings of(Values values) throws ConfigurationException {
         return new StoreSettings(
                 values.get(ENABLED),
                 values.get(SYNC),
                 values.get(RESERVE),
                 values.get(QUEUE),
                 values.get(WRITE_BUFFERS),
-                values.get(BLOCK_CACHE));
+                values.get(BLOCK_CACHE),
+                ColdTierSettings.of(values));
     }
 }
