@@ -9,6 +9,14 @@
   <version>0</version>
   <packaging>pom</packaging>
 
+  <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>1.0.1</version>
+    </dependency>
+  </dependencies>
+
   <profiles>
     <profile>
       <id>hivemq</id>

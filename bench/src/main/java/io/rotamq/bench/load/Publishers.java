@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** Publishers that send to topics in turn, each topic always from the same one of them. */
 final class Publishers {
@@ -20,6 +22,7 @@ final class Publishers {
     private final int[] next;
     private final long[] quota;
     private final Histogram latency = new Histogram(LONGEST, 3);
+    private @Nullable SplittableRandom payloads;
     private boolean open;
     private int ready;
     private int rate;
@@ -59,6 +62,11 @@ final class Publishers {
     /** So many messages a second of all together; 0: as many as their windows allow. */
     void pace(int perSecond) {
         rate = perSecond;
+    }
+
+    /** Gives each message its own random payload, so that a batch does not compress either. */
+    void varyPayloads() {
+        payloads = new SplittableRandom(1);
     }
 
     /** So many messages of each publisher. */
@@ -102,6 +110,9 @@ final class Publishers {
     }
 
     void publish(Peer to, int publisher, int packetId) {
+        if (payloads != null) {
+            payloads.nextBytes(payload);
+        }
         int topic = next[publisher];
         Frames.publish(
                 to.room(Frames.room(topics[topic], payload)),
