@@ -98,7 +98,7 @@ final class DeviceGate<T extends Transaction> {
     }
 
     private Outcome parkWithinCapacity(Event event) {
-        if (parked < settings.gapCapacity()) {
+        if (parked < settings.gapCapacity() || event.sequence() == next) {
             lease.park(event);
             parked++;
             return Outcome.PARKED;
@@ -124,7 +124,18 @@ final class DeviceGate<T extends Transaction> {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    void bootstrap() throws Exception {
+    void bootstrapOrStop() {
+        try {
+            bootstrap();
+        } catch (Exception e) {
+            stop("the bootstrap failed: " + e);
+        }
+        if (next == Checkpoint.UNKNOWN) {
+            stop("the bootstrap has no sequence number for this device");
+        }
+    }
+
+    private void bootstrap() throws Exception {
         if (next == Checkpoint.UNKNOWN && stopReason == null) {
             settings.bootstrap().nextSequence(key).ifPresent(this::skipTo);
         }

@@ -63,7 +63,7 @@ final class GapSweeper<T extends Transaction> {
             return Optional.empty();
         }
         if (device.next() == Checkpoint.UNKNOWN) {
-            bootstrapOrStop(device);
+            device.bootstrapOrStop();
             return Optional.empty();
         }
         Optional<Gap> gap = device.gap();
@@ -79,17 +79,6 @@ final class GapSweeper<T extends Transaction> {
                     }
                 });
         return gap;
-    }
-
-    private void bootstrapOrStop(DeviceGate<T> device) {
-        try {
-            device.bootstrap();
-        } catch (Exception e) {
-            device.stop("the bootstrap failed: " + e);
-        }
-        if (device.next() == Checkpoint.UNKNOWN) {
-            device.stop("the bootstrap has no sequence number for this device");
-        }
     }
 
     private List<Event> reconcile(Gap gap, GapProcedure.Reconciler reconciler) {

@@ -26,6 +26,7 @@ public final class Gate<T extends Transaction> {
     private final CheckpointStore<T> store;
     private final boolean latestState;
     private final Preparation<Effect<Event, T>> handler;
+    private final boolean hasPreparation;
     private final Reporter reporter;
     private final Committer<T> committer;
     private final GapSweeper<T> sweeper;
@@ -34,10 +35,12 @@ public final class Gate<T extends Transaction> {
             CheckpointStore<T> store,
             GateSettings settings,
             Preparation<Effect<Event, T>> handler,
+            boolean hasPreparation,
             Reporter reporter) {
         this.store = store;
         this.latestState = settings.latestState();
         this.handler = handler;
+        this.hasPreparation = hasPreparation;
         this.reporter = reporter;
         committer = new Committer<>(store, settings, reporter);
         sweeper = new GapSweeper<>(store, settings, committer, reporter);
@@ -107,6 +110,11 @@ public final class Gate<T extends Transaction> {
         return committer.commit(batch);
     }
 
+    /** Whether {@link #prepare} runs application code, and is worth a thread. */
+    public boolean hasPreparation() {
+        return hasPreparation;
+    }
+
     /** Whether {@link #commit} takes more than one record. */
     public boolean supportsBatches() {
         return store.rollsBackEffects();
@@ -159,6 +167,8 @@ public final class Gate<T extends Transaction> {
         committer.update(
                 event.key(),
                 device -> {
+                    // A first record's bootstrap was rolled back with its effect.
+                    device.bootstrapOrStop();
                     if (event.sequence() >= device.next()) {
                         device.parkPredecessor(event);
                         device.stop(reason);
@@ -177,7 +187,12 @@ public final class Gate<T extends Transaction> {
 
     /** Lets a stopped device continue at its checkpoint, from the next sweep of any worker. */
     public void resume(DeviceKey key) {
-        committer.update(key, DeviceGate::resume);
+        committer.update(
+                key,
+                device -> {
+                    device.resume();
+                    device.bootstrapOrStop();
+                });
     }
 
     /**

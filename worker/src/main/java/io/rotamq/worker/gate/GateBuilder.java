@@ -80,19 +80,20 @@ public final class GateBuilder<T extends Transaction> {
 
     /** A gate whose handler is a single ordered step. */
     public Gate<T> build(Effect<Event, T> effect) {
-        return create(event -> effect);
+        return create(false, event -> effect);
     }
 
     /** A gate that prepares records in parallel and applies the results in order. */
     public <V> Gate<T> build(Preparation<V> preparation, Effect<V, T> effect) {
         return create(
+                true,
                 event -> {
                     V value = preparation.prepare(event);
                     return (unused, transaction) -> effect.apply(value, transaction);
                 });
     }
 
-    private Gate<T> create(Preparation<Effect<Event, T>> handler) {
+    private Gate<T> create(boolean hasPreparation, Preparation<Effect<Event, T>> handler) {
         GateSettings settings =
                 new GateSettings(
                         latestState,
@@ -103,6 +104,6 @@ public final class GateBuilder<T extends Transaction> {
                         onDuplicate,
                         onConflict,
                         clock);
-        return new Gate<>(store, settings, handler, new Reporter(listener));
+        return new Gate<>(store, settings, handler, hasPreparation, new Reporter(listener));
     }
 }

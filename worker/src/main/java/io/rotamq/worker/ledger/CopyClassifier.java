@@ -52,7 +52,7 @@ final class CopyClassifier {
         if (packet.hidden() && resumed) {
             return Copy.INDETERMINATE;
         }
-        if (packet.dup() && packet.packetId() > 0 && resumed) {
+        if ((packet.dup() || packet.dupHidden()) && packet.packetId() > 0 && resumed) {
             return Copy.RETRANSMISSION;
         }
         // A resend on a live connection [MQTT-4.4.0-1] is no overlap, nor is a copy in a new

@@ -7,13 +7,19 @@ import java.util.List;
  *
  * @param packetId 0 at QoS 0
  * @param identifiers the Subscription Identifiers, repeats included
+ * @param dupHidden whether the client library does not report DUP
  */
-public record PacketInfo(int packetId, boolean dup, List<Integer> identifiers) {
+public record PacketInfo(int packetId, boolean dup, List<Integer> identifiers, boolean dupHidden) {
     /** For client libraries that expose none of these fields. */
-    public static final PacketInfo HIDDEN = new PacketInfo(-1, false, List.of());
+    public static final PacketInfo HIDDEN = new PacketInfo(-1, false, List.of(), true);
 
     public PacketInfo {
         identifiers = List.copyOf(identifiers);
+    }
+
+    /** A packet whose fields are all known. */
+    public PacketInfo(int packetId, boolean dup, List<Integer> identifiers) {
+        this(packetId, dup, identifiers, false);
     }
 
     public boolean hidden() {

@@ -1,0 +1,12 @@
+package io.rotamq.worker;
+
+/** What a worker does with a message that it cannot decode, or whose handler keeps failing. */
+public enum FailurePolicy {
+    /** Leaves the message unacknowledged and ends the worker; {@link Worker#await} throws. */
+    STOP_WORKER,
+    /**
+     * Stores the message as failed, then releases it at the broker. An undecodable message becomes
+     * a dead letter; a failing record is parked and stops its device.
+     */
+    QUARANTINE
+}

@@ -1,0 +1,28 @@
+package io.rotamq.worker;
+
+import io.rotamq.worker.event.Event;
+import io.rotamq.worker.gate.Prepared;
+import org.jspecify.annotations.Nullable;
+
+/** A record between its arrival and its outcome. One thread works on it at a time. */
+final class PendingRecord<T> {
+    final Event event;
+
+    /** Whether it comes from the gap buffer instead of the broker. */
+    final boolean released;
+
+    final Runnable onFinished;
+    @Nullable Prepared<T> prepared;
+    long arrival;
+    int retries;
+    int handlerFailures;
+
+    /** Set after a failed transaction, so that the next failure has only one suspect. */
+    boolean isolated;
+
+    PendingRecord(Event event, boolean released, Runnable onFinished) {
+        this.event = event;
+        this.released = released;
+        this.onFinished = onFinished;
+    }
+}

@@ -1,0 +1,23 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.store.Checkpoint;
+import java.sql.SQLException;
+import java.util.List;
+
+/** What differs between the supported databases. */
+interface Dialect {
+    /** Prepares a connection that is in auto-commit mode. */
+    void configure(Sql sql) throws SQLException;
+
+    void createSchema(Sql sql);
+
+    /** Starts a transaction that locks the devices' rows, creating those that are missing. */
+    List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys);
+
+    /** Writes each checkpoint whose row still has its expected token; returns how many did. */
+    int write(Sql sql, List<Checkpoint> checkpoints, long[] expectedTokens, long token);
+
+    /** Whether the error comes from an outage or contention, so that a retry can succeed. */
+    boolean isTransient(SQLException failure);
+}

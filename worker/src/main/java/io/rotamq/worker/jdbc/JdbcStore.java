@@ -1,0 +1,213 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.store.Checkpoint;
+import io.rotamq.worker.store.CheckpointStore;
+import io.rotamq.worker.store.DeadLetter;
+import io.rotamq.worker.store.Lease;
+import io.rotamq.worker.store.StoreException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/**
+ * A checkpoint store in the application's own database. Opening it creates its tables. Thread-safe.
+ */
+public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCloseable {
+    private static final String CHECKPOINTS = "SELECT " + Schema.CHECKPOINT + " FROM {p}checkpoint";
+
+    private final Dialect dialect;
+    private final Connections connections;
+
+    private JdbcStore(
+            Connections.Source source, boolean reuse, Dialect dialect, JdbcOptions options) {
+        this.dialect = dialect;
+        connections = new Connections(source, reuse, dialect, options.tablePrefix());
+        try {
+            createSchema();
+        } catch (RuntimeException e) {
+            connections.close();
+            throw e;
+        }
+    }
+
+    /**
+     * The default store: an embedded SQLite database, {@code rotamq-worker.db} in the working
+     * directory.
+     */
+    public static JdbcStore open() {
+        return open(Path.of("rotamq-worker.db"));
+    }
+
+    /** An embedded SQLite database. Processes on one machine can share the file. */
+    public static JdbcStore open(Path file) {
+        return open("jdbc:sqlite:" + file.toUri());
+    }
+
+    /** The database at a {@code jdbc:postgresql:} or {@code jdbc:sqlite:} URL. */
+    public static JdbcStore open(String url) {
+        return open(url, JdbcOptions.DEFAULT);
+    }
+
+    public static JdbcStore open(String url, JdbcOptions options) {
+        Dialect dialect = dialect(url, options);
+        try {
+            DriverManager.getDriver(url);
+        } catch (SQLException e) {
+            String driver =
+                    dialect instanceof SqliteDialect
+                            ? "org.xerial:sqlite-jdbc"
+                            : "org.postgresql:postgresql";
+            throw new IllegalArgumentException(
+                    "no JDBC driver accepts the URL: check it, and add the dependency " + driver,
+                    e);
+        }
+        return new JdbcStore(() -> DriverManager.getConnection(url), true, dialect, options);
+    }
+
+    /** Borrows a connection from the application's pool for each transaction. */
+    public static JdbcStore open(DataSource pool, JdbcOptions options) {
+        String url;
+        try (Connection connection = pool.getConnection()) {
+            url = connection.getMetaData().getURL();
+        } catch (SQLException e) {
+            throw Sql.failure(e);
+        }
+        return new JdbcStore(pool::getConnection, false, dialect(url, options), options);
+    }
+
+    // Errors never quote the URL: it may hold a password.
+    private static Dialect dialect(String url, JdbcOptions options) {
+        if (url.startsWith("jdbc:postgresql:")) {
+            return new PostgresDialect(options.lease());
+        }
+        if (!url.startsWith("jdbc:sqlite:")) {
+            throw new IllegalArgumentException(
+                    "the database URL must start with jdbc:postgresql: or jdbc:sqlite:");
+        }
+        if (url.equals("jdbc:sqlite:") || url.contains(":memory:") || url.contains("mode=memory")) {
+            throw new IllegalArgumentException(
+                    "SQLite needs a file, which connections can share; or use MemoryStore");
+        }
+        return new SqliteDialect(options.lease());
+    }
+
+    /**
+     * SQLite fails, without waiting, when several processes initialise one file at the same time.
+     */
+    private void createSchema() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                inTransaction(
+                        sql -> {
+                            dialect.createSchema(sql);
+                            return true;
+                        });
+                return;
+            } catch (StoreException e) {
+                if (attempt == 10 || !(dialect instanceof SqliteDialect)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20L * attempt));
+            }
+        }
+    }
+
+    /**
+     * Runs one statement in its own transaction, for example to create the application's tables.
+     */
+    public void execute(String statement) {
+        inTransaction(
+                sql -> {
+                    try (Statement plain = sql.connection().createStatement()) {
+                        return plain.execute(statement);
+                    } catch (SQLException e) {
+                        throw Sql.failure(e);
+                    }
+                });
+    }
+
+    @Override
+    public Lease<JdbcTransaction> acquire(List<DeviceKey> keys) {
+        Sql sql = connections.borrow();
+        try {
+            return new JdbcLease(connections, dialect, sql, keys);
+        } catch (RuntimeException e) {
+            connections.release(sql);
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean rollsBackEffects() {
+        return true;
+    }
+
+    @Override
+    public List<DeviceKey> due(long cutoff, int limit) {
+        String query =
+                """
+                SELECT device, generation FROM {p}checkpoint c
+                WHERE parked > 0 AND stop_reason IS NULL AND (waiting_since <= ? OR EXISTS (
+                  SELECT 1 FROM {p}parked p WHERE p.device = c.device
+                    AND p.generation = c.generation AND p.sequence = c.next_sequence))
+                ORDER BY waiting_since LIMIT ?
+                """;
+        return select(query, Schema::key, cutoff, limit);
+    }
+
+    @Override
+    public Optional<Checkpoint> checkpoint(DeviceKey key) {
+        String query = CHECKPOINTS + " WHERE device = ? AND generation = ?";
+        return select(query, Schema::checkpoint, key.device(), key.generation()).stream().findAny();
+    }
+
+    @Override
+    public List<Checkpoint> stopped(int limit) {
+        return select(
+                CHECKPOINTS + " WHERE stop_reason IS NOT NULL LIMIT ?", Schema::checkpoint, limit);
+    }
+
+    @Override
+    public List<DeadLetter> deadLetters(int limit) {
+        return select(
+                "SELECT * FROM {p}dead_letter ORDER BY id LIMIT ?",
+                row ->
+                        new DeadLetter(
+                                row.getLong("id"), row.getString("reason"), Schema.message(row)),
+                limit);
+    }
+
+    @Override
+    public void deleteDeadLetter(long id) {
+        inTransaction(sql -> sql.update("DELETE FROM {p}dead_letter WHERE id = ?", id));
+    }
+
+    private <R> List<R> select(String query, Sql.RowMapper<R> mapper, Object... parameters) {
+        return inTransaction(sql -> sql.query(query, mapper, parameters));
+    }
+
+    private <R> R inTransaction(Function<Sql, R> work) {
+        Sql sql = connections.borrow();
+        try {
+            R result = work.apply(sql);
+            sql.commit();
+            return result;
+        } finally {
+            connections.release(sql);
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

@@ -1,0 +1,80 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.store.Transaction;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database transaction that also advances the checkpoint. Valid only during the effect's call.
+ */
+public final class JdbcTransaction implements Transaction {
+    private final Connection connection;
+    private final long fencingToken;
+    private volatile boolean ended;
+
+    JdbcTransaction(Connection connection, long fencingToken) {
+        this.connection = connection;
+        this.fencingToken = fencingToken;
+    }
+
+    /** Runs one statement with a parameter for each {@code ?}, and returns the update count. */
+    public int update(String sql, @Nullable Object... parameters) throws SQLException {
+        checkActive();
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            Sql.bind(statement, parameters);
+            return statement.executeUpdate();
+        }
+    }
+
+    /**
+     * The connection. It ignores {@code close} and refuses to end the transaction; savepoints work.
+     */
+    public Connection connection() {
+        return (Connection)
+                Proxy.newProxyInstance(
+                        JdbcTransaction.class.getClassLoader(),
+                        new Class<?>[] {Connection.class},
+                        (proxy, method, arguments) -> invoke(method, arguments));
+    }
+
+    private @Nullable Object invoke(Method method, Object @Nullable [] arguments) throws Throwable {
+        String name = method.getName();
+        if (name.equals("close")) {
+            return null;
+        }
+        checkActive();
+        boolean endsTransaction =
+                arguments == null
+                        ? name.equals("commit") || name.equals("rollback")
+                        : name.equals("setAutoCommit") && (boolean) arguments[0];
+        if (endsTransaction) {
+            throw new IllegalStateException(
+                    "an effect must not call " + name + ": the gate ends the transaction");
+        }
+        try {
+            return method.invoke(connection, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    @Override
+    public long fencingToken() {
+        return fencingToken;
+    }
+
+    void end() {
+        ended = true;
+    }
+
+    private void checkActive() {
+        if (ended) {
+            throw new IllegalStateException("the transaction has ended");
+        }
+    }
+}

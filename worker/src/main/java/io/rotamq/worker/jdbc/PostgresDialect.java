@@ -1,0 +1,114 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.store.Checkpoint;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * PostgreSQL: a lease is a row lock, which the server ends when its holder stays silent. Arrays
+ * keep a batch of any size to two statements.
+ */
+final class PostgresDialect implements Dialect {
+    /**
+     * Connection, rollback, resources, shutdown, I/O, lock timeout, idle timeout, read-only
+     * standby.
+     */
+    private static final List<String> TRANSIENT_STATES =
+            List.of("08", "40", "53", "57P", "58", "55P03", "25P03", "25006");
+
+    // The lateral join locks in array order, which all workers share, so they cannot deadlock.
+    // The token is drawn after the lock, from a sequence, which a rollback does not take back.
+    private static final String LOCK =
+            """
+            SELECT c.*, nextval('{p}token'),
+              (SELECT set_config('idle_in_transaction_session_timeout', ?, true))
+            FROM unnest(?::text[], ?::bigint[]) AS k(d, g),
+              LATERAL (SELECT %s FROM {p}checkpoint
+                WHERE device = k.d AND generation = k.g FOR NO KEY UPDATE) AS c
+            """
+                    .formatted(Schema.CHECKPOINT);
+
+    private static final String CREATE =
+            """
+            INSERT INTO {p}checkpoint (device, generation)
+            SELECT * FROM unnest(?::text[], ?::bigint[])
+            WHERE (SELECT set_config('idle_in_transaction_session_timeout', ?, true)) IS NOT NULL
+            ON CONFLICT DO NOTHING
+            """;
+
+    private static final String WRITE =
+            """
+            UPDATE {p}checkpoint SET token = ?, next_sequence = v.n, history = v.h,
+              parked = v.p, waiting_since = v.w, stop_reason = v.s
+            FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bytea[], ?::int[], ?::bigint[],
+              ?::text[], ?::bigint[]) AS v(d, g, n, h, p, w, s, t)
+            WHERE device = v.d AND generation = v.g AND token = v.t
+            """;
+
+    private final int leaseMillis;
+
+    PostgresDialect(Duration lease) {
+        leaseMillis = (int) lease.toMillis();
+    }
+
+    @Override
+    public void configure(Sql sql) throws SQLException {
+        if (sql.connection().getNetworkTimeout() == 0) {
+            // Detects a server that vanished, yet outlasts the wait for a frozen worker's lease.
+            sql.connection().setNetworkTimeout(Runnable::run, leaseMillis + 60_000);
+        }
+    }
+
+    @Override
+    public void createSchema(Sql sql) {
+        // Even with IF NOT EXISTS, DDL needs privileges and blocks running workers.
+        String exists =
+                "SELECT 1 FROM pg_class WHERE relname = '{p}token' AND pg_table_is_visible(oid)";
+        sql.update("SELECT pg_advisory_xact_lock(hashtext('{p}checkpoint'))");
+        if (sql.query(exists, row -> true).isEmpty()) {
+            Schema.create(sql, "TEXT COLLATE \"C\"", "BYTEA", "BIGSERIAL PRIMARY KEY");
+            // Free space in each page lets checkpoint updates skip the indexes.
+            sql.update("ALTER TABLE {p}checkpoint SET (fillfactor = 50)");
+            sql.update("CREATE SEQUENCE IF NOT EXISTS {p}token");
+        }
+    }
+
+    @Override
+    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys) {
+        String[] devices = keys.stream().map(DeviceKey::device).toArray(String[]::new);
+        long[] generations = keys.stream().mapToLong(DeviceKey::generation).toArray();
+        String timeout = Integer.toString(leaseMillis);
+        List<Schema.Locked> rows = sql.query(LOCK, Schema::locked, timeout, devices, generations);
+        if (rows.size() == keys.size()) {
+            return rows;
+        }
+        // New rows get their own transaction: inserting them now would break the lock order.
+        sql.commit();
+        sql.update(CREATE, devices, generations, timeout);
+        sql.commit();
+        return sql.query(LOCK, Schema::locked, timeout, devices, generations);
+    }
+
+    @Override
+    public int write(Sql sql, List<Checkpoint> checkpoints, long[] expectedTokens, long token) {
+        return sql.update(
+                WRITE,
+                token,
+                checkpoints.stream().map(c -> c.key().device()).toArray(String[]::new),
+                checkpoints.stream().mapToLong(c -> c.key().generation()).toArray(),
+                checkpoints.stream().mapToLong(Checkpoint::next).toArray(),
+                checkpoints.stream().map(Checkpoint::history).toArray(byte[][]::new),
+                checkpoints.stream().mapToInt(Checkpoint::parked).toArray(),
+                checkpoints.stream().mapToLong(Checkpoint::waitingSince).toArray(),
+                checkpoints.stream().map(Checkpoint::stopReason).toArray(String[]::new),
+                expectedTokens);
+    }
+
+    @Override
+    public boolean isTransient(SQLException failure) {
+        String state = failure.getSQLState();
+        return state != null && TRANSIENT_STATES.stream().anyMatch(state::startsWith);
+    }
+}

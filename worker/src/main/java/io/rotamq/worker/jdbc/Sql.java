@@ -1,0 +1,68 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.event.Printable;
+import io.rotamq.worker.store.StoreException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs parameterised statements on one connection, with the table prefix in place of {@code {p}}.
+ */
+record Sql(Connection connection, String prefix) {
+    interface RowMapper<R> {
+        R map(ResultSet row) throws SQLException;
+    }
+
+    int update(String statement, @Nullable Object... parameters) {
+        try (PreparedStatement prepared = prepare(statement)) {
+            bind(prepared, parameters);
+            prepared.execute();
+            return prepared.getUpdateCount();
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    <R> List<R> query(String statement, RowMapper<R> mapper, Object... parameters) {
+        // Closing the statement closes its result.
+        try (PreparedStatement prepared = prepare(statement)) {
+            bind(prepared, parameters);
+            ResultSet rows = prepared.executeQuery();
+            List<R> result = new ArrayList<>();
+            while (rows.next()) {
+                result.add(mapper.map(rows));
+            }
+            return result;
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    private PreparedStatement prepare(String statement) throws SQLException {
+        return connection.prepareStatement(statement.replace("{p}", prefix));
+    }
+
+    static void bind(PreparedStatement statement, @Nullable Object[] parameters)
+            throws SQLException {
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+    }
+
+    void commit() {
+        try {
+            connection.commit();
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    static StoreException failure(SQLException e) {
+        return new StoreException("the database failed: " + Printable.of(e), e);
+    }
+}

@@ -1,0 +1,88 @@
+package io.rotamq.worker.jdbc;
+
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.store.Checkpoint;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** SQLite: a lease is the database's write lock, which ends with its transaction or its process. */
+final class SqliteDialect implements Dialect {
+    /** BUSY, LOCKED, NOMEM, READONLY, IOERR, FULL, CANTOPEN and PROTOCOL. */
+    private static final Set<Integer> TRANSIENT_CODES = Set.of(5, 6, 7, 8, 10, 13, 14, 15);
+
+    private final Duration lockTimeout;
+
+    SqliteDialect(Duration lockTimeout) {
+        this.lockTimeout = lockTimeout;
+    }
+
+    @Override
+    public void configure(Sql sql) {
+        sql.update("PRAGMA busy_timeout = " + lockTimeout.toMillis());
+        sql.update("PRAGMA journal_mode = WAL");
+        // The broker is acknowledged after the commit, so the commit must survive a power cut.
+        sql.update("PRAGMA synchronous = FULL");
+    }
+
+    @Override
+    public void createSchema(Sql sql) {
+        Schema.create(sql, "TEXT", "BLOB", "INTEGER PRIMARY KEY AUTOINCREMENT");
+    }
+
+    @Override
+    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys) {
+        List<Schema.Locked> rows = new ArrayList<>();
+        for (DeviceKey key : keys) {
+            // Takes the write lock even if the row exists.
+            sql.update(
+                    "INSERT OR IGNORE INTO {p}checkpoint (device, generation) VALUES (?, ?)",
+                    key.device(),
+                    key.generation());
+            rows.addAll(
+                    sql.query(
+                            "SELECT "
+                                    + Schema.CHECKPOINT
+                                    + ", token + 1 FROM {p}checkpoint WHERE device = ? AND"
+                                    + " generation = ?",
+                            Schema::locked,
+                            key.device(),
+                            key.generation()));
+        }
+        return rows;
+    }
+
+    @Override
+    public int write(Sql sql, List<Checkpoint> checkpoints, long[] expectedTokens, long token) {
+        String statement =
+                """
+                UPDATE {p}checkpoint SET token = ?, next_sequence = ?, history = ?,
+                  parked = ?, waiting_since = ?, stop_reason = ?
+                WHERE device = ? AND generation = ? AND token = ?
+                """;
+        int written = 0;
+        for (int i = 0; i < expectedTokens.length; i++) {
+            Checkpoint c = checkpoints.get(i);
+            written +=
+                    sql.update(
+                            statement,
+                            token,
+                            c.next(),
+                            c.history(),
+                            c.parked(),
+                            c.waitingSince(),
+                            c.stopReason(),
+                            c.key().device(),
+                            c.key().generation(),
+                            expectedTokens[i]);
+        }
+        return written;
+    }
+
+    @Override
+    public boolean isTransient(SQLException failure) {
+        return TRANSIENT_CODES.contains(failure.getErrorCode());
+    }
+}

@@ -1,0 +1,120 @@
+package io.rotamq.worker.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A PostgreSQL server in a temporary directory, started on first use and removed with the JVM. */
+public final class Postgres {
+    /** PostgreSQL refuses to run as root. */
+    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+
+    private static Postgres shared;
+
+    private final Path directory = Files.createTempDirectory("rotamq-postgres");
+    private final int port = Fixtures.freePort();
+    private int schemas;
+
+    private Postgres() throws Exception {
+        if (ROOT) {
+            Files.setOwner(
+                    directory,
+                    directory
+                            .getFileSystem()
+                            .getUserPrincipalLookupService()
+                            .lookupPrincipalByName("nobody"));
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(this::remove));
+        run(
+                "initdb",
+                "--no-sync",
+                "--auth=trust",
+                "--username=test",
+                "--encoding=UTF8",
+                "--no-locale");
+        start();
+    }
+
+    public static synchronized Postgres shared() throws Exception {
+        if (shared == null) {
+            shared = new Postgres();
+        }
+        return shared;
+    }
+
+    /** The URL of a new, empty schema. */
+    public synchronized String newSchema() throws SQLException {
+        String name = "s" + ++schemas;
+        String url =
+                "jdbc:postgresql://"
+                        + Fixtures.HOST
+                        + ":"
+                        + port
+                        + "/postgres?user=test&currentSchema="
+                        + name;
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE SCHEMA " + name);
+        }
+        return url;
+    }
+
+    /** Starts without fsync: the tests kill processes, which leaves the page cache intact. */
+    public void start() throws Exception {
+        run("pg_ctl", "start", "-l", "log", "-o", "-F -k '' -h " + Fixtures.HOST + " -p " + port);
+    }
+
+    public void crash() throws Exception {
+        run("pg_ctl", "stop", "-m", "immediate");
+    }
+
+    private void run(String program, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>();
+        if (ROOT) {
+            command.addAll(
+                    List.of(
+                            Fixtures.program("runuser", Stream.of("/usr/sbin", "/sbin")),
+                            "-u",
+                            "nobody",
+                            "--"));
+        }
+        Stream<String> debian =
+                Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
+                        .flatMap(Stream::of)
+                        .sorted()
+                        .map(version -> version + "/bin");
+        command.addAll(List.of(Fixtures.program(program, debian), "-D", "data"));
+        command.addAll(List.of(arguments));
+        Process process =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(command + " failed: " + output);
+        }
+    }
+
+    private void remove() {
+        try (Stream<Path> files = Files.walk(directory)) {
+            if (Files.exists(directory.resolve("data/postmaster.pid"))) {
+                crash();
+            }
+            files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
