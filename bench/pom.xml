@@ -34,6 +34,15 @@
       <artifactId>rotamq-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-worker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>

@@ -209,7 +209,7 @@ public abstract class BrokerContract {
     protected void keepsTheOrderOfSixteenDevicesOnOneAsynchronousPublisher(Adapter adapter) {
         long records = Fixtures.FULL ? 5000 : 50;
         // A plain subscription: a share group may drop QoS 0 while its members are busy.
-try (Worker worker = worker(adapter, 1).subscribe(topic + "/+").start(gate)) {
+        try (Worker worker = worker(adapter, 1).subscribe(topic + "/+").start(gate)) {
             for (int sequence = 1; sequence <= records; sequence++) {
                 for (int device = 0; device < 16; device++) {
                     publish("d" + device, sequence, MqttQos.fromCode(device % 3));
