@@ -65,26 +65,14 @@ class OutboundDeliveryCasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "5, 1, PUBCOMP",
-        "5, 1, PUBREC",
-        "5, 2, PUBACK",
-        "5, 2, PUBCOMP",
-        "4, 1, PUBCOMP",
-        "4, 2, PUBACK"
-    })
+    @CsvSource({"5, 1, PUBCOMP", "5, 2, PUBACK", "5, 2, PUBCOMP", "4, 1, PUBCOMP", "4, 2, PUBACK"})
     void theWrongKindOfAcknowledgementIsAProtocolError(int level, int qos, Type answer) {
         RawClient subscriber = broker.client(level);
         subscriber.subscribe(topic, qos);
         broker.v5().publish(topic, "x", qos);
         int id = subscriber.delivery().packetId();
 
-        subscriber.send(
-                switch (answer) {
-                    case PUBACK -> AckPacket.puback(id);
-                    case PUBREC -> AckPacket.pubrec(id);
-                    default -> AckPacket.pubcomp(id);
-                });
+        subscriber.send(answer == Type.PUBACK ? AckPacket.puback(id) : AckPacket.pubcomp(id));
 
         subscriber.expectViolation(0x82);
     }

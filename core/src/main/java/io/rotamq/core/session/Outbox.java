@@ -254,9 +254,9 @@ final class Outbox {
             }
             case Change.Finished refused -> finish(refused, reasonCode);
             case null, default -> {
-                unmatched("PUBREC", packetId);
+                port.meter().count(Counter.LATE_ACKS);
                 // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
-                if (wire.connection() != null && !reasonCode.isError()) {
+                if (!reasonCode.isError()) {
                     to.send(
                             new Pubrel(
                                     packetId,
