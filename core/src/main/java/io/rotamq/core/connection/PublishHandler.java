@@ -220,7 +220,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     private void refused(Publish publish, Refused refused) {
         report(publish, refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, refused.reason());
-        if (refused.dropReason() == DropReason.STORAGE && publish.qos() > 0 && !peer.isV5()) {
+        if (refused != Refused.BACKLOG_FULL && publish.qos() > 0 && !peer.isV5()) {
             // It must be neither acknowledged nor left unanswered.
             client.disconnect(ReasonCode.QUOTA_EXCEEDED, refused.reason());
         } else {
