@@ -7,6 +7,7 @@ import io.rotamq.core.cluster.LocalNode;
 import io.rotamq.core.durable.Numbers;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.link.Identities;
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
@@ -25,12 +26,15 @@ import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retained.RetainedVersions;
+import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.StreamHost;
+import io.rotamq.core.stream.Streams;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -69,6 +73,7 @@ public final class Node {
     private final @Nullable Rulebook rulebook;
     private final Shard[] shards;
     private final Submissions submissions;
+    private final Streams streams;
 
     /**
      * @param seed of the indexes; kept from clients, so that none can choose topics that collide
@@ -95,6 +100,7 @@ public final class Node {
         if (cluster != null) {
             routes.announceTo(cluster.announcer());
         }
+        this.streams = new Streams(new StreamShards(), seed);
         this.shards = new Shard[settings.shards()];
         for (int i = 0; i < shards.length; i++) {
             shards[i] = new Shard(this, i, seed);
@@ -270,6 +276,11 @@ public final class Node {
         return shards[index];
     }
 
+    /** Disabled until they are {@linkplain Streams#open opened}. */
+    public Streams streams() {
+        return streams;
+    }
+
     /** To publish without being a client. */
     public Submissions submissions() {
         return submissions;
@@ -431,5 +442,27 @@ public final class Node {
 
     private long sum(ToLongFunction<Meter> value) {
         return Arrays.stream(shards).map(Shard::meter).mapToLong(value).sum();
+    }
+
+    private final class StreamShards implements StreamHost {
+        @Override
+        public int shards() {
+            return shards.length;
+        }
+
+        @Override
+        public EventLoop loop(int shard) {
+            return shards[shard].loop();
+        }
+
+        @Override
+        public DeadLetterSink deadLetters(int shard) {
+            return shards[shard].deadLetters();
+        }
+
+        @Override
+        public Routes routes() {
+            return routes;
+        }
     }
 }

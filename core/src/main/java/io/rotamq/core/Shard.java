@@ -45,6 +45,7 @@ import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.Objects;
@@ -131,6 +132,7 @@ public final class Shard {
                 loop,
                 sequence,
                 new MatchCache(node.routes()),
+                new StreamMatcher(node.streams()),
                 new Admission(dispatcher, node.memory(), storage, port),
                 new Persistence(storage.archive(), port, retained),
                 new FanOut(loop, port, plain, dispatcher, crossing));
@@ -144,7 +146,12 @@ public final class Shard {
                 new ConnectHandler(
                         loop, node.directory(), lifecycle, ports.authenticator(), authorizer),
                 new SubscribeHandler(
-                        loop, node.routes(), node.retainedStore(), authorizer, node.cluster()),
+                        loop,
+                        node.routes(),
+                        node.streams(),
+                        node.retainedStore(),
+                        authorizer,
+                        node.cluster()),
                 pipeline,
                 throttled,
                 authorizer);

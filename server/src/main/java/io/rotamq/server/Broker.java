@@ -9,6 +9,8 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Ports;
+import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.Durability;
@@ -16,15 +18,18 @@ import io.rotamq.server.admin.Membership;
 import io.rotamq.server.admin.MetricsSource;
 import io.rotamq.server.admin.Phase;
 import io.rotamq.server.admin.Publications;
+import io.rotamq.server.admin.StreamMetrics;
 import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.SharingRules;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
+import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.Preparation;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
+import io.rotamq.server.stream.StreamService;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -132,15 +137,17 @@ public final class Broker implements RunningBroker {
             // First the rules: by them what is recovered holds keys and keeps turns.
             LiveSharing sharing = broker.sharing(configuration);
             broker.sharing = sharing;
+            StreamService streams = broker.openStreams(configuration);
             broker.recover();
             loops.start(node, security.preparation());
             broker.settle();
+            streams.start();
             if (membership != null) {
                 membership.join(node);
                 broker.awaitRoutes();
             }
-            broker.listen(configuration, sharing);
-        } catch (IOException e) {
+            broker.listen(configuration, sharing, streams);
+        } catch (IOException | StreamException e) {
             broker.stop();
             throw new StartException(String.valueOf(e.getMessage()), e);
         } catch (StartException | RuntimeException e) {
@@ -208,6 +215,7 @@ public final class Broker implements RunningBroker {
             open.stopAccepting();
         }
         if (loops.areStarted()) {
+            node.streams().stop();
             onEachShard(Shard::publishWills);
             onEachShard(shard -> {}); // what the wills caused on other shards is done
             onEachShard(Shard::disconnectAll);
@@ -279,10 +287,11 @@ public final class Broker implements RunningBroker {
                 : data.sharing(node, configured);
     }
 
-    private List<MetricsSource> metrics() {
+    private List<MetricsSource> metrics(StreamService streams) {
         List<MetricsSource> sources = new ArrayList<>();
         sources.add(new NodeMetrics(node));
         sources.add(new TransportMetrics(loops));
+        sources.add(new StreamMetrics(streams));
         if (data != null) {
             sources.add(data);
         }
@@ -290,6 +299,23 @@ public final class Broker implements RunningBroker {
             sources.add(membership);
         }
         return sources;
+    }
+
+    /** Before the recovery, so that streams capture the wills that it publishes. */
+    private StreamService openStreams(Configuration configuration)
+            throws StreamException, StartException {
+        StreamService streams = new StreamService(node.streams(), configuration.streams());
+        try {
+            if (membership != null) {
+                streams.disableForCluster(data == null ? null : data.store());
+            } else if (data != null) {
+                streams.open(data.store(), data.logs());
+            }
+        } catch (StoreException e) {
+            throw new StartException(
+                    "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
+        }
+        return streams;
     }
 
     private void recover() throws StartException {
@@ -309,7 +335,8 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    private void listen(Configuration configuration, LiveSharing sharing) throws IOException {
+    private void listen(Configuration configuration, LiveSharing sharing, StreamService streams)
+            throws IOException {
         List<Endpoint> bound = new ArrayList<>();
         Endpoints opened = TransportConfiguration.bind(configuration, loops);
         endpoints = opened;
@@ -321,11 +348,13 @@ public final class Broker implements RunningBroker {
                     AdminServer.start(
                             configuration.admin(),
                             () -> phase,
-                            metrics(),
-                            sharing,
-                            data == null ? Durability.NONE : data,
-                            membership == null ? Membership.ALONE : membership,
-                            publications(configuration));
+                            metrics(streams),
+                            new AdminServer.Services(
+                                    sharing,
+                                    data == null ? Durability.NONE : data,
+                                    membership == null ? Membership.ALONE : membership,
+                                    publications(configuration),
+                                    streams));
             admin = http;
             bound.add(new Endpoint("admin", configuration.admin().host(), http.port()));
         }

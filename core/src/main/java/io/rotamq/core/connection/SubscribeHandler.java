@@ -15,6 +15,8 @@ import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscribed;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.stream.StreamSubscribe;
+import io.rotamq.core.stream.Streams;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
@@ -46,6 +48,7 @@ public final class SubscribeHandler {
 
     private final EventLoop loop;
     private final Routes routes;
+    private final Streams streams;
     private final RetainedStore retained;
     private final Authorizer authorizer;
     private final @Nullable Cluster cluster;
@@ -53,11 +56,13 @@ public final class SubscribeHandler {
     public SubscribeHandler(
             EventLoop loop,
             Routes routes,
+            Streams streams,
             RetainedStore retained,
             Authorizer authorizer,
             @Nullable Cluster cluster) {
         this.loop = loop;
         this.routes = routes;
+        this.streams = streams;
         this.retained = retained;
         this.authorizer = authorizer;
         this.cluster = cluster;
@@ -78,6 +83,12 @@ public final class SubscribeHandler {
         List<Subscription> replays = new ArrayList<>(0);
         String problem = null;
         KeyFilter keys = keyFilter(subscribe);
+        StreamSubscribe durable =
+                new StreamSubscribe(
+                        streams,
+                        loop.index(),
+                        peer.session().clientId(),
+                        subscribe.userProperties());
         SubscriptionRollback rollback =
                 new SubscriptionRollback(cluster, subscribe, peer.session());
         for (SubscribeRequest request : subscribe.requests()) {
@@ -86,7 +97,13 @@ public final class SubscribeHandler {
                     switch (grantable) {
                         case Refused(var code, var reason) -> new Answer(code, reason);
                         case Granted(var filter) when filter.isShared() ->
-                                join(filter, request, subscribe.subscriptionId(), peer, keys);
+                                join(
+                                        filter,
+                                        request,
+                                        subscribe.subscriptionId(),
+                                        peer,
+                                        keys,
+                                        durable);
                         case Granted(var filter) ->
                                 grant(
                                         filter,
@@ -97,12 +114,7 @@ public final class SubscribeHandler {
                     };
             codes.add(answer.code());
             if (answer.code().isError()) {
-                loop.meter()
-                        .refuse(
-                                Operation.SUBSCRIBE,
-                                answer.code(),
-                                peer.identity,
-                                answer.problem() + ": " + request.filter());
+                reportRefusal(answer, request, peer);
             }
             problem = problem == null ? answer.problem() : problem;
         }
@@ -111,11 +123,16 @@ public final class SubscribeHandler {
         if (peer.session().isDurable()) {
             // That they are owed is on record before the client is told that it has subscribed.
             replay(replays, peer.session());
-            acknowledge(subscribe, suback, since, client, peer, rollback);
+            acknowledge(subscribe, suback, since, client, peer, rollback, durable);
         } else {
-            acknowledge(subscribe, suback, since, client, peer, rollback);
+            acknowledge(subscribe, suback, since, client, peer, rollback, durable);
             replay(replays, peer.session());
         }
+    }
+
+    private void reportRefusal(Answer answer, SubscribeRequest request, ConnectionState peer) {
+        String detail = answer.problem() + ": " + request.filter();
+        loop.meter().refuse(Operation.SUBSCRIBE, answer.code(), peer.identity, detail);
     }
 
     /** On one node of several not before the others can know of the subscriptions. */
@@ -125,10 +142,19 @@ public final class SubscribeHandler {
             long since,
             ClientConnection client,
             ConnectionState peer,
-            SubscriptionRollback rollback) {
-
+            SubscriptionRollback rollback,
+            StreamSubscribe durable) {
         if (cluster == null) {
-            client.send(suback, since);
+            durable.afterCommit(
+                    stored -> {
+                        if (stored) {
+                            client.send(suback, since);
+                        } else {
+                            client.disconnect(
+                                    ReasonCode.UNSPECIFIED_ERROR,
+                                    "the durable subscription could not be stored");
+                        }
+                    });
             return;
         }
         List<SubscriptionFilter> granted = granted(subscribe, suback.reasonCodes());
@@ -295,7 +321,8 @@ public final class SubscribeHandler {
             SubscribeRequest request,
             int identifier,
             ConnectionState peer,
-            @Nullable KeyFilter keys) {
+            @Nullable KeyFilter keys,
+            StreamSubscribe durable) {
         int qos = grantedQos(request);
         if (keys == null) {
             return new Answer(ReasonCode.QUOTA_EXCEEDED, TOO_MANY_GLOBS);
@@ -304,6 +331,13 @@ public final class SubscribeHandler {
         StrategyName strategy = rules.choice().strategy();
         if (strategy == StrategyName.KEY_SHARED && qos == 0) {
             return new Answer(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
+        }
+        switch (durable.admit(filter, qos)) {
+            case StreamSubscribe.Admission.Refused(var code, var reason) -> {
+                return new Answer(code, reason);
+            }
+            case StreamSubscribe.Admission.Durable() -> qos = Math.min(qos, 1);
+            case StreamSubscribe.Admission.Ordinary() -> {}
         }
         return switch (peer.session().subscribe(filter, request, qos, identifier, keys)) {
             case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);

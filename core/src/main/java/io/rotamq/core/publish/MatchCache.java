@@ -2,7 +2,10 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.source.GroupSources;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.Arrays;
 
 /** Caches the routes of each topic until the node's subscriptions change. Owned by one shard. */
 public final class MatchCache {
@@ -17,12 +20,30 @@ public final class MatchCache {
 
     Routes.Match match(TopicName topic) {
         // The epoch is read before the look-up, so a concurrent change invalidates the entry.
-        Routes.Match cached = cache.get(topic, routes.epoch());
+        Routes.Match cached = cache.get(topic, routes.epoch() + routes.sources().epoch());
         if (cached != null) {
             return cached;
         }
-        Routes.Match match = routes.match(topic);
+        Routes.Match match = withoutDurableSubscriptions(routes.match(topic));
         cache.put(topic, match, BYTES_PER_GROUP * match.groups().length);
         return match;
+    }
+
+    /** Those groups get the message from its stream. */
+    private Routes.Match withoutDurableSubscriptions(Routes.Match match) {
+        GroupSources sources = routes.sources();
+        if (sources.epoch() == 0) {
+            return match;
+        }
+        Group[] live = new Group[match.groups().length];
+        int count = 0;
+        for (Group group : match.groups()) {
+            if (!sources.feeds(group.toString())) {
+                live[count++] = group;
+            }
+        }
+        return count == live.length
+                ? match
+                : new Routes.Match(match.shards(), match.peers(), Arrays.copyOf(live, count));
     }
 }

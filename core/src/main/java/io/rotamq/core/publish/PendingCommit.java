@@ -4,6 +4,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Stored;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.stream.log.AppendListener;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class PendingCommit {
     private @Nullable Runnable extraRecord;
     private @Nullable Runnable listener;
     private boolean deliveriesSubmitted;
+    private boolean appending;
+    private boolean appendFailed;
     private boolean written;
     private boolean settled;
     private boolean failed;
@@ -45,6 +48,19 @@ public final class PendingCommit {
     /** The publish wrote a record that must be committed even if no delivery is stored. */
     void mustCommit() {
         mustCommit = true;
+    }
+
+    /**
+     * Holds the final write back until a stream has the message, so that no stored packet
+     * identifier vouches for a lost one.
+     */
+    AppendListener awaitAppend() {
+        appending = true;
+        return appended -> {
+            appending = false;
+            appendFailed = !appended;
+            writeInOrder();
+        };
     }
 
     /** Stores the message after the session's earlier ones. */
@@ -98,12 +114,23 @@ public final class PendingCommit {
     /** All shards have submitted their deliveries. */
     public void complete() {
         deliveriesSubmitted = true;
+        writeInOrder();
+    }
+
+    private boolean isReady() {
+        return deliveriesSubmitted && !appending;
+    }
+
+    private void writeInOrder() {
+        if (!isReady()) {
+            return;
+        }
         if (origin == null) {
             write();
             return;
         }
         Deque<PendingCommit> queue = origin.unwritten;
-        while (!queue.isEmpty() && queue.element().deliveriesSubmitted) {
+        while (!queue.isEmpty() && queue.element().isReady()) {
             queue.remove().write();
         }
     }
@@ -117,8 +144,12 @@ public final class PendingCommit {
             wrote = true;
         }
         if (origin != null && awaitsPubrel(origin)) {
-            origin.session.state().recordOwned(packetId);
-            wrote = true;
+            if (appendFailed) {
+                origin.session.state().disown(packetId);
+            } else {
+                origin.session.state().recordOwned(packetId);
+                wrote = true;
+            }
         }
         if (extraRecord != null) {
             extraRecord.run();
@@ -154,7 +185,7 @@ public final class PendingCommit {
 
     private void settle(boolean failure) {
         settled = true;
-        failed = failure;
+        failed = failure || appendFailed;
         if (origin != null) {
             origin.qos2.remove(packetId, this);
         }

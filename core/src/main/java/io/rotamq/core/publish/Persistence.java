@@ -25,11 +25,11 @@ public final class Persistence {
      * @param posted bit set of the shards that get the message through their mailboxes
      */
     @Nullable PendingCommit begin(
-            Routes.Match match, Message message, long posted, boolean storesPacketId) {
+            Routes.Match match, Message message, long posted, boolean mustStore) {
         boolean retain = message.publish().retain();
         boolean persistent =
                 message.qos() > 0
-                        && (storesPacketId
+                        && (mustStore
                                 || retain
                                 || mayHavePersistentSubscriber(match, message)
                                 || hasDurableGroup(match));

@@ -10,6 +10,8 @@ import io.rotamq.core.session.Routes;
 import io.rotamq.core.share.Brake;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.stream.Stream;
+import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
@@ -19,6 +21,7 @@ public final class PublishPipeline {
     private final EventLoop loop;
     private final MessageSequence sequence;
     private final MatchCache matches;
+    private final StreamMatcher streams;
     private final Admission admission;
     private final Persistence persistence;
     private final FanOut fanOut;
@@ -27,12 +30,14 @@ public final class PublishPipeline {
             EventLoop loop,
             MessageSequence sequence,
             MatchCache matches,
+            StreamMatcher streams,
             Admission admission,
             Persistence persistence,
             FanOut fanOut) {
         this.loop = loop;
         this.sequence = sequence;
         this.matches = matches;
+        this.streams = streams;
         this.admission = admission;
         this.persistence = persistence;
         this.fanOut = fanOut;
@@ -56,20 +61,25 @@ public final class PublishPipeline {
 
     private PublishResult publish(
             Routes.Match match, Publish publish, Publisher publisher, boolean storesPacketId) {
+        Stream stream = streams.match(publish.topic());
+        boolean mustStore = storesPacketId || stream != null;
         Message message = sequence.next(publish, publisher, loop.now());
 
         // Admit: a refused message has no effect.
-        Refused refused = admission.check(match, message, storesPacketId);
+        Refused refused = admission.check(match, message, mustStore);
         if (refused != null) {
             return refused;
         }
 
         // Persist: every write that the acknowledgement waits for begins here.
         long posted = fanOut.postedShards(match);
-        PendingCommit commit = persistence.begin(match, message, posted, storesPacketId);
+        PendingCommit commit = persistence.begin(match, message, posted, mustStore);
+        if (stream != null) {
+            stream.append(message, loop.index(), commit == null ? null : commit.awaitAppend());
+        }
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
-        if (match.isEmpty()) {
+        if (match.isEmpty() && stream == null) {
             loop.meter().count(Counter.NOT_MATCHED);
             return Accepted.of(false, List.of(), commit, null);
         }

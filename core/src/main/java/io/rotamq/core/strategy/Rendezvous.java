@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An owner that is there but full is waited for. While it cannot be waited for, the next in the
  * order of weights is asked.
  */
-final class Rendezvous {
+public final class Rendezvous {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private Rendezvous() {}
@@ -100,7 +100,8 @@ final class Rendezvous {
                 .toArray();
     }
 
-    private static long weight(long hash, long member) {
+    /** The member with the greatest weight owns the hash. */
+    public static long weight(long hash, long member) {
         return mix(hash ^ member);
     }
 
@@ -109,8 +110,8 @@ final class Rendezvous {
         return mix(topic.hashCode());
     }
 
-    /** A hash of 64 bits, the same on every node. */
-    static long hash(String text) {
+    /** A hash of 64 bits, the same on every node. Stored partitions depend on it. */
+    public static long hash(String text) {
         int length = text.length();
         long state = length;
         int at = 0;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the routing keys of messages by one rule. Immutable, for all shards. */
-final class RoutingKeys {
+public final class RoutingKeys {
     private static final int PAYLOAD_FORMAT = 0x01;
     private static final int USER_PROPERTY = 0x26;
     private static final int LENGTH = 2;
@@ -17,7 +17,7 @@ final class RoutingKeys {
     /** Of the user property, if that is the rule. */
     private final byte[] name;
 
-    RoutingKeys(RoutingKey rule) {
+    public RoutingKeys(RoutingKey rule) {
         this.rule = rule;
         this.name =
                 rule instanceof RoutingKey.UserProperty property
@@ -35,6 +35,11 @@ final class RoutingKeys {
         Key key = find(message);
         message.key(key);
         return key;
+    }
+
+    /** The key as text; a digest stands for one that is very long. */
+    public String keyOf(Message message) {
+        return of(message).text();
     }
 
     private Key find(Message message) {

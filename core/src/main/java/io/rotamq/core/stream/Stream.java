@@ -5,8 +5,9 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Logs;
-import io.rotamq.core.strategy.KeyHashing;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
 import io.rotamq.core.stream.log.AppendListener;
@@ -43,7 +44,7 @@ public final class Stream {
     private final StreamHost host;
     private final int shard;
     private final EventLoop loop;
-    private final KeyHashing keys;
+    private final RoutingKeys keys;
     private final LogSubject subject;
     private final OperationQueue operations;
     private final List<Partition> partitions = new ArrayList<>();
@@ -60,7 +61,7 @@ public final class Stream {
         this.host = host;
         this.shard = shard;
         this.loop = host.loop(shard);
-        this.keys = new KeyHashing(definition.key());
+        this.keys = new RoutingKeys(definition.key());
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
         for (int i = 0; i < definition.partitions(); i++) {
@@ -86,7 +87,7 @@ public final class Stream {
 
     void append(String key, byte[] record, int from, @Nullable AppendListener listener) {
         Partition partition =
-                partitions.get(Math.floorMod(KeyHashing.hash(key), partitions.size()));
+                partitions.get(Math.floorMod(Rendezvous.hash(key), partitions.size()));
         if (from == shard) {
             partition.append(record, listener);
             return;
@@ -139,7 +140,7 @@ public final class Stream {
     void subscribe(SubscriptionDefinition added, boolean isNew, Callback<List<Long>> then) {
         // Read before the group stops getting live messages, so that none falls in between.
         long[] ends = partitions.stream().mapToLong(Partition::end).toArray();
-        ConsumerGroup group = host.bind(added.group(), shard);
+        ConsumerGroup group = GroupBinding.bind(host, added.group(), loop);
         // If a crash came before the first cursor, the identifier is the time of the declaration.
         IntFunction<Position> latest =
                 index -> isNew ? new Position.Offset(ends[index]) : new Position.Time(added.id());
@@ -159,7 +160,7 @@ public final class Stream {
     }
 
     void unsubscribe(SubscriptionDefinition removed, Callback<List<Long>> then) {
-        host.unbind(removed.group());
+        host.routes().sources().unbind(removed.group().toString());
         operations.submit(
                 deleted ->
                         Objects.requireNonNull(subscriptions.remove(removed.id())).delete(deleted),

@@ -75,8 +75,7 @@ public final class StreamSubscribe {
                                 + asked.label());
             }
             checkQos(existing.type(), qos);
-            return existing.type() == SubscriptionType.EXCLUSIVE
-                            && streams.host().hasOtherConsumer(group, clientId)
+            return existing.type() == SubscriptionType.EXCLUSIVE && hasOtherConsumer(group)
                     ? new Admission.Refused(
                             ReasonCode.QUOTA_EXCEEDED,
                             "the subscription is exclusive and has its consumer")
@@ -178,5 +177,10 @@ public final class StreamSubscribe {
             }
         }
         return null;
+    }
+
+    private boolean hasOtherConsumer(SubscriptionFilter group) {
+        return GroupBinding.connectedMembers(streams.host(), group).stream()
+                .anyMatch(member -> !member.recipient().clientId().equals(clientId));
     }
 }

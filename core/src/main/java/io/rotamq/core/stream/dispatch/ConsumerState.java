@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.strategy.KeyHashing;
+import io.rotamq.core.strategy.Rendezvous;
 
 /** What a subscription remembers about one consumer. */
 final class ConsumerState {
@@ -18,7 +18,7 @@ final class ConsumerState {
 
     ConsumerState(StreamConsumer consumer) {
         this.consumer = consumer;
-        this.hash = KeyHashing.hash(consumer.clientId());
+        this.hash = Rendezvous.hash(consumer.clientId());
     }
 
     boolean hasCredit() {

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.strategy.KeyHashing;
+import io.rotamq.core.strategy.Rendezvous;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,9 +60,9 @@ final class Consumers {
         return active[partition];
     }
 
-    boolean anyHasCredit() {
+    boolean anyHasCredit(@Nullable ConsumerState except) {
         for (ConsumerState each : all) {
-            if (each.hasCredit()) {
+            if (each != except && each.hasCredit()) {
                 return true;
             }
         }
@@ -84,12 +84,12 @@ final class Consumers {
 
     /** Index in {@link #all} of the key's owner; -1 if no key filter matches. */
     int ownerOf(String key) {
-        long hash = KeyHashing.hash(key);
+        long hash = Rendezvous.hash(key);
         int owner = -1;
         long greatest = Long.MIN_VALUE;
         for (int i = 0; i < all.size(); i++) {
             ConsumerState each = all.get(i);
-            long weight = KeyHashing.weight(hash, each.hash);
+            long weight = Rendezvous.weight(hash, each.hash);
             if (weight >= greatest && each.consumer.keys().matches(key)) {
                 owner = i;
                 greatest = weight;

@@ -17,7 +17,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Who has the records in flight, for the types with one active consumer. */
     private @Nullable ConsumerState holder;
 
-    /** The record that last found no consumer; it is not loaded again until one has credit. */
+    /** The record that last found no consumer; it is not loaded again until it can be sent. */
     private long waiting = -1;
 
     OffsetDispatcher(
@@ -31,7 +31,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     boolean dispatch() {
         long head = retries.isEmpty() ? reader.cursor.peek() : retries.element().offset;
-        if (head == waiting && !context.consumers.anyHasCredit()) {
+        if (head == waiting && !canSend(retries.isEmpty() ? null : retries.element().consumer)) {
             return false;
         }
         for (int i = 0; i < QUANTUM; i++) {
@@ -95,26 +95,41 @@ final class OffsetDispatcher extends PartitionDispatcher {
     private @Nullable ConsumerState claimAny(@Nullable ConsumerState previous) {
         Consumers consumers = context.consumers;
         ConsumerState other = consumers.claimNext(previous);
-        if (other != null || previous == null || (previous.silent && consumers.all().size() > 1)) {
+        if (other != null || previous == null || isExcluded(previous)) {
             return other;
         }
         return consumers.claimNext(null);
+    }
+
+    private @Nullable ConsumerState claimActive() {
+        ConsumerState active = unblockedActive();
+        if (active == null || !active.claim()) {
+            return null;
+        }
+        holder = active;
+        return active;
     }
 
     /**
      * Nothing overtakes a suspended record, and a successor waits until its predecessor has nothing
      * in flight.
      */
-    private @Nullable ConsumerState claimActive() {
+    private @Nullable ConsumerState unblockedActive() {
         ConsumerState active = activeConsumer();
-        if (active == null
-                || suspended() > 0
-                || (inFlight() > 0 && active != holder)
-                || !active.claim()) {
-            return null;
+        return suspended() > 0 || (inFlight() > 0 && active != holder) ? null : active;
+    }
+
+    private boolean isExcluded(ConsumerState previous) {
+        return previous.silent && context.consumers.all().size() > 1;
+    }
+
+    private boolean canSend(@Nullable ConsumerState previous) {
+        if (context.definition().type() == SubscriptionType.SHARED) {
+            return context.consumers.anyHasCredit(
+                    previous != null && isExcluded(previous) ? previous : null);
         }
-        holder = active;
-        return active;
+        ConsumerState active = unblockedActive();
+        return active != null && active.hasCredit();
     }
 
     @Override

@@ -111,7 +111,7 @@ public final class RetentionEnforcer {
         }
     }
 
-    private static void refresh(Head head, Callback<Long> then) {
+    private void refresh(Head head, Callback<Long> then) {
         if (head.isCurrent()) {
             then.done(head.offset);
             return;
@@ -128,7 +128,13 @@ public final class RetentionEnforcer {
                                         head.offset = first.offset();
                                         head.time = first.time();
                                     });
-                            then.done(head.offset);
+                            // A restored backup may refer to cold segments that have been deleted
+                            // since.
+                            if (head.offset > head.partition.start()) {
+                                trim(head, head.offset, then);
+                            } else {
+                                then.done(head.offset);
+                            }
                         }));
     }
 

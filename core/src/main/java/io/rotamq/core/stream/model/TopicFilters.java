@@ -10,7 +10,8 @@ final class TopicFilters {
     /** Whether {@code outer} matches every topic that {@code inner} matches. */
     static boolean covers(TopicFilter outer, TopicFilter inner) {
         List<String> wide = outer.levels();
-        List<String> narrow = inner.levels();
+        // Every topic has a first level.
+        List<String> narrow = inner.toString().equals("#") ? List.of("+", "#") : inner.levels();
         if (excludes(wide, narrow)) {
             return false;
         }

@@ -1,0 +1,151 @@
+package io.rotamq.core.stream;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.source.GroupSource;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.dispatch.ConsumerGroup;
+import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents the members of a share group as the consumers of a durable subscription. The group ends
+ * with its last session and may begin again, so it is looked up after each change. Owned by the
+ * stream's shard, but for the calls of {@link GroupSource}.
+ */
+final class GroupBinding implements GroupSource, ConsumerGroup {
+    /** How long a hung worker's deliveries from before the binding can hold the subscription up. */
+    private static final long MAX_DRAIN_MILLIS = 30_000;
+
+    private final StreamHost host;
+    private final SubscriptionFilter filter;
+    private final EventLoop loop;
+    private final AtomicBoolean changed = new AtomicBoolean(true);
+    private volatile @Nullable Runnable wake;
+
+    private @Nullable Group group;
+    private Map<Member, MemberConsumer> connected = Map.of();
+    private List<StreamConsumer> consumers = List.of();
+
+    /** Members may still have deliveries that the group made itself. */
+    private boolean draining;
+
+    private boolean asking;
+    private long drainDeadline = Long.MAX_VALUE;
+
+    private GroupBinding(StreamHost host, SubscriptionFilter filter, EventLoop loop) {
+        this.host = host;
+        this.filter = filter;
+        this.loop = loop;
+    }
+
+    /** From now on live publishes bypass the group; any thread. */
+    static GroupBinding bind(StreamHost host, SubscriptionFilter filter, EventLoop loop) {
+        GroupBinding binding = new GroupBinding(host, filter, loop);
+        host.routes().sources().bind(filter.toString(), binding);
+        binding.draining = find(host, filter) != null;
+        return binding;
+    }
+
+    static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {
+        Group found = find(host, filter);
+        Roster roster = found == null ? Roster.EMPTY : found.roster();
+        return IntStream.range(0, roster.size())
+                .mapToObj(i -> Member.of(roster.member(i)))
+                .filter(member -> member.recipient().isOnline())
+                .toList();
+    }
+
+    private static @Nullable Group find(StreamHost host, SubscriptionFilter filter) {
+        return host.routes().group(String.valueOf(filter.shareName()), filter.filter());
+    }
+
+    @Override
+    public void membersChanged() {
+        changed.set(true);
+        wake();
+    }
+
+    @Override
+    public void creditAvailable() {
+        wake();
+    }
+
+    @Override
+    public void onChange(Runnable action) {
+        wake = action;
+    }
+
+    @Override
+    public List<StreamConsumer> consumers() {
+        if (changed.get() && changed.getAndSet(false)) {
+            group = find(host, filter);
+            Map<Member, MemberConsumer> next = new LinkedHashMap<>();
+            for (Member member : connectedMembers(host, filter)) {
+                MemberConsumer known = connected.get(member);
+                next.put(
+                        member,
+                        known != null && known.isCurrent()
+                                ? known
+                                : new MemberConsumer(
+                                        member, loop, host.loop(member.recipient().shard())));
+            }
+            connected = next;
+            consumers = List.copyOf(next.values());
+        }
+        return consumers;
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        if (group != null && group.pending() > 0) {
+            draining = true;
+            drainDeadline = Long.MAX_VALUE;
+        } else if (draining && !asking) {
+            askMembers();
+        }
+        return draining;
+    }
+
+    private void askMembers() {
+        asking = true;
+        drainDeadline = Math.min(drainDeadline, loop.now() + MAX_DRAIN_MILLIS);
+        Callback.<Member, Boolean>all(
+                List.copyOf(connected.keySet()),
+                (member, answer) -> {
+                    Session session = (Session) member.recipient();
+                    host.loop(session.shard())
+                            .execute(
+                                    () ->
+                                            answer.done(
+                                                    session.sourceDeliveries()
+                                                            .hasGroupDeliveries(member)));
+                },
+                Callback.of(
+                        answers -> loop.execute(() -> answered(answers.contains(true))), _ -> {}));
+    }
+
+    private void answered(boolean busy) {
+        asking = false;
+        draining = (busy && loop.now() < drainDeadline) || drainDeadline == Long.MAX_VALUE;
+        if (!draining) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        Runnable action = wake;
+        if (action != null) {
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package io.rotamq.core.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.Client;
+import io.rotamq.core.port.Connection;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ConnectProperties;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Pubrec;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Suback;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** An MQTT 5 client of a {@link StreamWorld} that records what it is sent. */
+final class StreamClient implements Connection {
+    final String id;
+    final List<Seen> seen = new ArrayList<>();
+    final List<Seen> unanswered = new ArrayList<>();
+    final List<Suback> subacks = new ArrayList<>();
+
+    /** Payloads published, by their answer. */
+    final Map<Integer, String> unconfirmed = new HashMap<>();
+
+    final List<String> confirmed = new ArrayList<>();
+    final List<String> refused = new ArrayList<>();
+
+    @Nullable Consumer<Seen> observer;
+    boolean closed;
+
+    private final StreamWorld world;
+    private Client client;
+    private @Nullable Function<Seen, Answer> behaviour;
+    private int lastId;
+
+    enum Answer {
+        ACK,
+        REJECT,
+        NONE
+    }
+
+    /** A delivery whose payload is {@code key:sequence}. */
+    record Seen(String payload, int packetId, long time, Publish publish) {
+        String key() {
+            return payload.substring(0, payload.lastIndexOf(':'));
+        }
+
+        int sequence() {
+            return Integer.parseInt(payload.substring(payload.lastIndexOf(':') + 1));
+        }
+
+        int number(String property) {
+            return Integer.parseInt(
+                    UserProperties.valueAt(
+                            publish.properties(),
+                            UserProperties.lastIndexOf(
+                                    publish.properties(), property.getBytes(UTF_8))));
+        }
+
+        int attempt() {
+            return number("attempt");
+        }
+
+        int partition() {
+            return number("partition");
+        }
+
+        int offset() {
+            return number("offset");
+        }
+    }
+
+    StreamClient(StreamWorld world, String id, int shard) {
+        this.world = world;
+        this.id = id;
+        this.client = world.node.shard(shard).accept(this);
+    }
+
+    void connect(int window, long expiry) {
+        ConnectProperties properties =
+                new ConnectProperties(
+                        expiry, window, Long.MAX_VALUE, 0, false, true, null, null, List.of());
+        client.receive(
+                new Connect(
+                        ProtocolVersion.MQTT_5, id, expiry == 0, 0, properties, null, null, null));
+    }
+
+    void subscribe(String filter, int qos, String... properties) {
+        client.receive(
+                new Subscribe(
+                        1,
+                        0,
+                        List.of(new SubscribeRequest(filter, qos, false, false, 0)),
+                        UserProperties.decode(
+                                UserProperties.append(Publish.NO_PROPERTIES, properties))));
+    }
+
+    void unsubscribe() {
+        client.receive(new Unsubscribe(2, List.of(StreamWorld.GROUP), List.of()));
+    }
+
+    void publish(String topic, String payload, int qos, long expiry) {
+        lastId = lastId % 65_535 + 1;
+        if (qos > 0) {
+            unconfirmed.put(lastId, payload);
+        }
+        client.receive(
+                new Publish(
+                        TopicName.of(topic),
+                        payload.getBytes(UTF_8),
+                        qos,
+                        false,
+                        false,
+                        qos == 0 ? 0 : lastId,
+                        expiry,
+                        Publish.NO_PROPERTIES));
+    }
+
+    StreamClient work() {
+        return work(_ -> Answer.ACK);
+    }
+
+    /** Answers like this from now on. */
+    StreamClient work(Function<Seen, Answer> next) {
+        behaviour = next;
+        world.settle();
+        return this;
+    }
+
+    boolean answer() {
+        Function<Seen, Answer> decide = behaviour;
+        boolean any = false;
+        for (Seen each : List.copyOf(unanswered)) {
+            Answer answer = decide == null || closed ? Answer.NONE : decide.apply(each);
+            if (answer != Answer.NONE) {
+                answer(each, answer == Answer.ACK);
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    void answer(Seen delivery, boolean positive) {
+        unanswered.remove(delivery);
+        client.receive(
+                new Puback(
+                        delivery.packetId(),
+                        positive ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR,
+                        Details.NONE));
+    }
+
+    void cut() {
+        closed = true;
+        client.closed();
+    }
+
+    void kill() {
+        cut();
+        world.settle();
+    }
+
+    List<String> payloads() {
+        return seen.stream().map(Seen::payload).toList();
+    }
+
+    Set<String> keys() {
+        return seen.stream().map(Seen::key).collect(Collectors.toSet());
+    }
+
+    ReasonCode granted() {
+        return subacks.getLast().reasonCodes().getFirst();
+    }
+
+    @Override
+    public void publish(
+            Publish publish,
+            int packetId,
+            int qos,
+            boolean dup,
+            boolean retain,
+            long expiry,
+            int[] identifiers) {
+        Seen delivery =
+                new Seen(new String(publish.payload(), UTF_8), packetId, world.now, publish);
+        if (observer != null) {
+            observer.accept(delivery);
+        }
+        seen.add(delivery);
+        if (qos > 0) {
+            unanswered.add(delivery);
+        }
+    }
+
+    @Override
+    public void send(Packet packet) {
+        switch (packet) {
+            case Suback suback -> subacks.add(suback);
+            case Puback(var packetId, var code, var _) -> confirm(packetId, code);
+            case Pubrec(var packetId, var code, var _) -> confirm(packetId, code);
+            default -> {}
+        }
+    }
+
+    private void confirm(int packetId, ReasonCode code) {
+        (code == ReasonCode.SUCCESS ? confirmed : refused)
+                .add(Objects.requireNonNull(unconfirmed.remove(packetId)));
+    }
+
+    @Override
+    public void established(
+            ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
+
+    @Override
+    public boolean fits(Publish publish, long expiry, int[] identifiers) {
+        return true;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void setReading(boolean reading) {}
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+
+    @Override
+    public void moveTo(int shard, Connect connect) {
+        client = world.node.shard(shard).accept(this);
+        client.receive(connect);
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        return new ConnectionInfo("test", "test:1", null);
+    }
+}

@@ -1,0 +1,214 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.UserProperty;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StreamRedeliveryTest {
+    private final StreamWorld world = new StreamWorld();
+
+    @Test
+    void aRejectedMessageHoldsOnlyItsKeyAndBacksOff() {
+        world.declare(SubscriptionType.KEY_SHARED, 1);
+        StreamClient a =
+                world.consumer("a", 10)
+                        .work(
+                                seen ->
+                                        seen.payload().equals("k:2") && seen.attempt() < 5
+                                                ? Answer.REJECT
+                                                : Answer.ACK);
+        world.publish(5, "k", "other");
+        world.pass(2_000);
+
+        assertThat(a.seen)
+                .filteredOn(seen -> seen.key().equals("k"))
+                .extracting(seen -> seen.sequence() + "@" + seen.time())
+                .containsExactly(
+                        "0@0", "1@0", "2@0", "2@100", "2@300", "2@700", "2@1500", "3@1500",
+                        "4@1500");
+        assertThat(a.seen)
+                .filteredOn(seen -> seen.key().equals("other"))
+                .hasSize(5)
+                .allMatch(seen -> seen.time() == 0);
+        assertThat(world.deadLetters()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyThePoisonMessageBecomesADeadLetter(SubscriptionType type) {
+        world.declare(type, 1);
+        StreamClient a =
+                world.consumer("a", 4)
+                        .work(seen -> seen.sequence() == 2 ? Answer.REJECT : Answer.ACK);
+        world.publish(10, "k");
+        world.pass(3_000);
+        world.crash();
+
+        assertThat(a.seen).hasSize(14);
+        assertThat(world.status().lag()).isZero();
+        assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("k:2");
+        assertThat(UserProperties.decode(world.deadLetters().getFirst().properties()))
+                .extracting(each -> each.name() + "=" + each.value())
+                .contains(
+                        "original-stream=orders",
+                        "original-offset=2",
+                        "original-key=k",
+                        "original-topic=orders/k",
+                        "dead-letter-subscription=" + StreamWorld.GROUP,
+                        "dead-letter-reason=rejected",
+                        "dead-letter-attempts=5");
+    }
+
+    @Test
+    void aNegativeAcknowledgementDiscardsByDefault() {
+        world.declare(SubscriptionType.SHARED, 1, DeliveryPolicy.DEFAULTS);
+        StreamClient a = world.consumer("a", 4).work(_ -> Answer.REJECT);
+        world.publish(3, "k");
+        world.pass(1_000);
+
+        assertThat(a.seen).hasSize(3);
+        assertThat(world.node.dropped(DropReason.NEGATIVE_ACK)).isEqualTo(3);
+    }
+
+    @Test
+    void aLateAcknowledgementIsIgnored() {
+        world.declare(SubscriptionType.KEY_SHARED, 1);
+        StreamClient a =
+                world.consumer("a", 10)
+                        .work(seen -> seen.payload().equals("k:0") ? Answer.NONE : Answer.ACK);
+        world.publish(2, "k", "other");
+        world.pass(5_500);
+        a.answer(a.unanswered.getFirst(), true);
+
+        assertThat(world.status().count(SubscriptionCounter.LATE_ACKS)).isEqualTo(1);
+        assertThat(a.payloads()).doesNotContain("k:1");
+        assertThat(a.work().payloads())
+                .filteredOn(each -> each.startsWith("k"))
+                .containsExactly("k:0", "k:0", "k:1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAILOVER", "KEY_SHARED", "SHARED"})
+    void theWorkOfASilentConsumerMoves(SubscriptionType type) {
+        world.declare(type, 1);
+        StreamClient silent = world.consumer("a", 10);
+        StreamClient b = world.worker("b");
+        world.publish(2, StreamWorld.keys(20));
+        world.pass(5_500);
+
+        assertThat(silent.closed).isEqualTo(type != SubscriptionType.SHARED);
+        assertThat(b.payloads()).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void messagesThatTimeOutEverywhereAreDeadLetteredOnce() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        for (int i = 0; i < 12; i++) {
+            world.consumer("c" + i, 32);
+        }
+        world.publish(100, "k");
+        world.pass(6_000);
+
+        assertThat(world.deadLetters())
+                .extracting(StreamWorld::payload)
+                .hasSize(100)
+                .doesNotHaveDuplicates();
+        assertThat(world.status().lag()).isZero();
+    }
+
+    @Test
+    void attemptsSurviveRestartsAndSparePrefetchedMessages() {
+        world.declare(SubscriptionType.FAILOVER, 1, StreamWorld.policy(0, 3));
+        world.publish(20, "k");
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            StreamClient a =
+                    world.consumer("a", 20)
+                            .work(seen -> seen.sequence() < 13 ? Answer.ACK : Answer.NONE);
+            assertThat(a.unanswered.getFirst().attempt()).isEqualTo(attempt);
+            a.kill();
+            world.pass(300);
+            world.crash();
+        }
+
+        assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("k:13");
+        assertThat(world.worker("a").seen)
+                .extracting(Seen::sequence)
+                .containsExactly(14, 15, 16, 17, 18, 19);
+    }
+
+    @Test
+    void aMessageStaysUntilItsDeadLetterIsStored() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 1));
+        world.publish(1, "k");
+        world.store.setFreeBytes(0);
+        world.consumer("a", 1).work(_ -> Answer.REJECT);
+        world.pass(3_000);
+        assertThat(world.status().lag()).isEqualTo(1);
+
+        world.store.setFreeBytes(1_000);
+        world.pass(1_100);
+
+        assertThat(world.status().lag()).isZero();
+        assertThat(world.deadLetters()).hasSize(1);
+    }
+
+    @Test
+    void deadLettersGoBackOnceAndOnlyToTheirSubscription() {
+        world.declare(
+                StreamWorld.stream(
+                        2,
+                        Retention.FOREVER,
+                        StreamWorld.subscription(
+                                "billing", SubscriptionType.SHARED, StreamWorld.policy(0, 1)),
+                        StreamWorld.subscription(
+                                "audit", SubscriptionType.SHARED, StreamWorld.policy(0, 1))));
+        StreamClient audit = world.connect("audit", 10, 0).work(_ -> Answer.REJECT);
+        audit.subscribe("$share/audit/orders/#", 1);
+        StreamClient billing = world.consumer("a", 10).work(_ -> Answer.REJECT);
+        world.publish(3, "k");
+        billing.work().seen.clear();
+
+        assertThat(redrive(2).remaining()).isEqualTo(4);
+        redrive(100);
+        world.crash();
+
+        assertThat(redrive(100).sent()).isZero();
+        assertThat(billing.payloads()).containsExactly("k:0", "k:1", "k:2");
+        assertThat(UserProperties.decode(billing.seen.getFirst().publish().properties()))
+                .extracting(UserProperty::name)
+                .containsExactly("stream", "partition", "offset", "key", "attempt");
+        assertThat(audit.seen).hasSize(3);
+    }
+
+    @Test
+    void afterACrashOnlyTheUnacknowledgedMessagesReturn() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 0));
+        world.consumer("a", 32).work(seen -> seen.sequence() % 3 == 0 ? Answer.REJECT : Answer.ACK);
+        world.publish(10_000, "k");
+        world.pass(200);
+        world.crash();
+
+        assertThat(world.worker("a").seen)
+                .hasSize(3_334)
+                .allMatch(seen -> seen.sequence() % 3 == 0 && seen.offset() == seen.sequence());
+    }
+
+    private Redrive.Result redrive(int limit) {
+        return world.call(
+                then ->
+                        world.node
+                                .streams()
+                                .redrive(StreamWorld.STREAM, StreamWorld.group(), limit, then));
+    }
+}

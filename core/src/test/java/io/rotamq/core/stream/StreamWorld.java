@@ -1,0 +1,317 @@
+package io.rotamq.core.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.MemoryLog;
+import io.rotamq.core.port.MemoryStore;
+import io.rotamq.core.port.Ports;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A node with streams on fakes. Shards, logs and time advance only when the test says so. */
+final class StreamWorld {
+    static final String STREAM = "orders";
+    static final String GROUP = "$share/billing/orders/#";
+
+    final List<StreamClient> clients = new ArrayList<>();
+    final Map<String, MemoryLog> logs = new TreeMap<>();
+    MemoryStore store = new MemoryStore(10);
+    Node node;
+    long now;
+
+    private final boolean[] awake;
+    private final long cacheBytes;
+    private final Map<String, Integer> sequences = new HashMap<>();
+    private @Nullable StreamClient publisher;
+
+    /** An operation of {@link Streams}. */
+    interface Request<T> {
+        void start(Callback<T> then) throws StreamException;
+    }
+
+    StreamWorld(int shards, long cacheBytes) {
+        this.awake = new boolean[shards];
+        this.cacheBytes = cacheBytes;
+        this.node = start();
+    }
+
+    StreamWorld() {
+        this(2, 1 << 20);
+    }
+
+    private Node start() {
+        CoreSettings settings = CoreSettings.defaults(awake.length);
+        Clock clock =
+                new Clock() {
+                    @Override
+                    public long millis() {
+                        return now;
+                    }
+
+                    @Override
+                    public long wallMillis() {
+                        return wall();
+                    }
+                };
+        Node started =
+                new Node(
+                        settings,
+                        new Ports(
+                                clock,
+                                shard -> awake[shard] = true,
+                                Authenticator.ACCEPT_ALL,
+                                Authorizer.ALLOW_ALL,
+                                store),
+                        1);
+        started.streams()
+                .open(
+                        store,
+                        name -> logs.computeIfAbsent(name, _ -> new MemoryLog()),
+                        cacheBytes,
+                        Callback.of(
+                                _ -> {},
+                                problem -> {
+                                    throw new AssertionError(problem);
+                                }));
+        started.recover(Store.Progress.NONE);
+        return started;
+    }
+
+    long wall() {
+        return 1_700_000_000_000L + now;
+    }
+
+    static TopicFilter filter(String text) {
+        return Objects.requireNonNull(TopicFilter.parse(text));
+    }
+
+    static SubscriptionFilter group() {
+        return new SubscriptionFilter("billing", filter("orders/#"));
+    }
+
+    /** Redelivers rejections after 100 ms, and gives up to {@code dead/orders}. */
+    static DeliveryPolicy policy(long ackTimeout, int attempts) {
+        return new DeliveryPolicy(
+                new RetryPolicy(ackTimeout, attempts, 2_000, TopicName.of("dead/orders")),
+                100,
+                DeliveryPolicy.OnReject.REDELIVER,
+                DeliveryPolicy.UnmatchedKeys.SKIP);
+    }
+
+    static SubscriptionDefinition subscription(
+            String share, SubscriptionType type, DeliveryPolicy policy) {
+        return new SubscriptionDefinition(
+                0, share, filter("orders/#"), type, Position.EARLIEST, policy, false);
+    }
+
+    static StreamDefinition stream(
+            int partitions, Retention retention, SubscriptionDefinition... subscriptions) {
+        return new StreamDefinition(
+                0,
+                STREAM,
+                List.of(filter("orders/#")),
+                partitions,
+                new RoutingKey.TopicLevel(2),
+                retention,
+                true,
+                List.of(subscriptions));
+    }
+
+    void declare(SubscriptionType type, int partitions) {
+        declare(type, partitions, policy(5_000, 5));
+    }
+
+    void declare(SubscriptionType type, int partitions, DeliveryPolicy policy) {
+        declare(stream(partitions, Retention.FOREVER, subscription("billing", type, policy)));
+    }
+
+    void declare(StreamDefinition stream) {
+        change(catalog -> catalog.with(stream));
+    }
+
+    void change(Streams.Change change) {
+        this.<Catalog>call(then -> node.streams().change(change, then));
+    }
+
+    void seek(Position position) {
+        this.<List<Long>>call(then -> node.streams().seek(STREAM, group(), null, position, then));
+    }
+
+    /** Runs an operation to its end; a refusal is thrown as an {@link IllegalStateException}. */
+    <T> T call(Request<T> request) {
+        List<T> result = new ArrayList<>();
+        try {
+            request.start(
+                    Callback.of(
+                            result::add,
+                            problem -> {
+                                throw new IllegalStateException(problem);
+                            }));
+        } catch (StreamException e) {
+            throw new IllegalStateException(e);
+        }
+        settle();
+        return result.getFirst();
+    }
+
+    StreamStatus streamStatus() {
+        return call(then -> node.streams().status(STREAM, then));
+    }
+
+    SubscriptionStatus status() {
+        return streamStatus().subscriptions().getFirst();
+    }
+
+    List<StreamRecord> read(String stream, int partition) {
+        return call(
+                then ->
+                        node.streams()
+                                .read(
+                                        stream,
+                                        partition,
+                                        Position.EARLIEST,
+                                        Integer.MAX_VALUE,
+                                        then));
+    }
+
+    List<StreamRecord> deadLetters() {
+        return read("orders-dead", 0);
+    }
+
+    static String payload(StreamRecord record) {
+        return new String(record.payload(), UTF_8);
+    }
+
+    StreamClient connect(String id, int window, long expiry) {
+        StreamClient client =
+                new StreamClient(this, id, Math.floorMod(id.hashCode(), awake.length));
+        clients.removeIf(each -> each.closed);
+        clients.add(client);
+        client.connect(window, expiry);
+        return client;
+    }
+
+    /**
+     * A consumer that answers only when told to; its SUBSCRIBE has these user properties, names and
+     * values in turn.
+     */
+    StreamClient consumer(String id, int window, String... properties) {
+        StreamClient client = connect(id, window, 0);
+        client.subscribe(GROUP, 1, properties);
+        settle();
+        return client;
+    }
+
+    /** A consumer that acknowledges everything. */
+    StreamClient worker(String id, String... properties) {
+        return consumer(id, 32, properties).work();
+    }
+
+    /** Publishes {@code key:n} for each key, counting from 0, so many times. */
+    void publish(int rounds, String... keys) {
+        StreamClient client =
+                publisher == null || publisher.closed ? connect("publisher", 1, 0) : publisher;
+        publisher = client;
+        for (int i = 0; i < rounds * keys.length; i++) {
+            String key = keys[i % keys.length];
+            client.publish("orders/" + key, next(key), 1, -1);
+            if (i % 30 == 29) {
+                settle();
+            }
+        }
+        settle();
+        assertThat(client.unconfirmed).isEmpty();
+    }
+
+    String next(String key) {
+        return key + ":" + (sequences.merge(key, 1, Integer::sum) - 1);
+    }
+
+    static String[] keys(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "k" + i).toArray(String[]::new);
+    }
+
+    /** Runs a shard only if it was woken, so that a lost wake-up shows. */
+    boolean run(int shard) {
+        boolean woken = awake[shard];
+        awake[shard] = false;
+        if (woken) {
+            node.shard(shard).run();
+        }
+        return woken;
+    }
+
+    void settle() {
+        for (int round = 0; round < 100_000; round++) {
+            boolean busy = store.run() > 0;
+            for (int i = 0; i < awake.length; i++) {
+                busy |= run(i);
+            }
+            for (MemoryLog log : logs.values()) {
+                busy |= log.run() > 0;
+            }
+            for (StreamClient client : clients) {
+                busy |= client.answer();
+            }
+            if (!busy) {
+                return;
+            }
+        }
+        throw new AssertionError("the node does not come to rest");
+    }
+
+    void tick(long millis) {
+        now += millis;
+        for (int i = 0; i < awake.length; i++) {
+            node.shard(i).tick();
+        }
+    }
+
+    void pass(long millis) {
+        settle();
+        for (long left = millis; left > 0; left -= 50) {
+            tick(50);
+            settle();
+        }
+    }
+
+    /** Loses everything that is not committed, and starts again. */
+    void crash() {
+        clients.forEach(StreamClient::close);
+        store = store.crash();
+        logs.replaceAll((_, log) -> log.crash());
+        now++;
+        node = start();
+        settle();
+    }
+}
