@@ -17,6 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsTest {
     @TempDir Path directory;
 
+    private static final String BUCKET =
+            """
+            storage.cold.s3.bucket: other
+            storage.cold.s3.access-key: other
+            storage.cold.s3.secret-key: other
+            """;
+
     /** For each setting a value that is not its default, as it stands in a file. */
     private static final Map<String, String> OTHER_VALUES =
             Map.ofEntries(
@@ -27,6 +34,19 @@ class SettingsTest {
                     entry("storage.queue", "2MiB"),
                     entry("storage.write-buffers", "16MiB"),
                     entry("storage.block-cache", "2MiB"),
+                    entry("storage.cold.directory", "archive"),
+                    entry("storage.cold.s3.bucket", "archive/a"),
+                    entry("storage.cold.s3.endpoint", "http://127.0.0.1:8333"),
+                    entry("storage.cold.s3.region", "eu-west-1"),
+                    entry("storage.cold.s3.credentials", "default_chain"),
+                    entry("storage.cold.s3.access-key", "secret"),
+                    entry("storage.cold.s3.secret-key", "secret"),
+                    entry("storage.cold.streams", "orders"),
+                    entry("storage.cold.segment-size", "1MiB"),
+                    entry("storage.cold.local-size", "1GiB"),
+                    entry("storage.cold.local-age", "1h"),
+                    entry("storage.cold.delete-delay", "7d"),
+                    entry("storage.cold.cache", "2MiB"),
                     entry("node.shards", "3"),
                     entry("mqtt.enabled", "false"),
                     entry("mqtt.host", "::1"),
@@ -139,20 +159,37 @@ class SettingsTest {
                 .containsExactlyInAnyOrderElementsOf(Settings.CATALOGUE.settings().keySet());
         Files.createFile(directory.resolve("some.pem"));
         Files.createFile(directory.resolve("other.pem"));
-        Configuration defaults = Configurations.ofFile(directory, needed("-"));
         for (Map.Entry<String, String> other : OTHER_VALUES.entrySet()) {
+            Configuration defaults =
+                    Configurations.ofFile(
+                            directory,
+                            needed("-")
+                                    + (other.getKey().startsWith("storage.cold.") ? BUCKET : ""));
             Configuration changed =
                     Configurations.ofFile(
                             directory,
-                            needed(other.getKey()) + other.getKey() + ": " + other.getValue());
+                            needed(other.getKey())
+                                    + bucketFor(other.getKey())
+                                    + other.getKey()
+                                    + ": "
+                                    + other.getValue());
 
             assertThat(changed).as(other.getKey()).isNotEqualTo(defaults);
         }
     }
 
-    /** Streams need storage and exclude a cluster, so not all can be set at once. */
+    /**
+     * Some settings exclude each other, such as streams and a cluster, so not all can be set at
+     * once.
+     */
     @ParameterizedTest
-    @ValueSource(strings = {"streams", "(storage|cluster).enabled"})
+    @ValueSource(
+            strings = {
+                "streams|storage.cold..*",
+                "(storage|cluster).enabled|storage.cold.s3..*",
+                "streams|storage.(enabled|cold.directory|cold.s3.credentials)",
+                "streams|storage.(enabled|cold.directory|cold.s3..*-key)"
+            })
     void showWhatCanBeReadAgain(String omitted) throws Exception {
         Files.createFile(directory.resolve("some.pem"));
         String all =
@@ -197,6 +234,14 @@ class SettingsTest {
                                             "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams");
                             assertThat(setting.doc()).endsWith(".");
                         });
+    }
+
+    /** The part of {@link #BUCKET} that a setting of the cold tier needs and allows. */
+    private static String bucketFor(String key) {
+        if (!key.startsWith("storage.cold.") || key.endsWith(".directory")) {
+            return "";
+        }
+        return BUCKET.replaceAll(key.endsWith(".credentials") ? ".*-key:.*" : key + ":.*", "");
     }
 
     /** What some settings need before they can be set, unless they are what is being set. */

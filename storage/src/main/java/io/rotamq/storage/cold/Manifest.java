@@ -117,8 +117,8 @@ final class Manifest {
             queued.add(putDeletion(batch, segment.key(), segment.end()));
         }
         write(batch);
-        trimmed.clear();
         queued.forEach(this::enqueue);
+        trimmed.clear();
     }
 
     /** Queues the deletion of all objects of a log. */

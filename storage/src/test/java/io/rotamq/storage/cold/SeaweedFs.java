@@ -120,7 +120,7 @@ public final class SeaweedFs implements AutoCloseable {
                             "seaweedfs-"
                                     + service
                                     + "-grpc-"
-                                    + ports.get(service + ".port")
+                                    + ports.get(service + ".port.grpc")
                                     + ".sock"));
         }
     }
