@@ -176,6 +176,20 @@ class AcknowledgementTest {
     }
 
     @Test
+    void keepsReconnectingUntilTheBrokerAccepts() throws Exception {
+        start(gate());
+        broker.drop();
+        broker.accept(false, 0x88, true);
+        broker.drop();
+        broker.accept(true, 0, true);
+        broker.drop();
+        broker.accept(true, 0, true);
+        broker.subAck(1);
+        broker.publish(1, false, "A1");
+        assertThat(broker.acks(1)).containsExactly(1);
+    }
+
+    @Test
     void anUndecodableMessageStopsTheWorkerUnacknowledged() throws Exception {
         start(gate(), "A1", "A\nx", "A2");
         assertThat(broker.acksBeforeDisconnect()).containsExactly(1);

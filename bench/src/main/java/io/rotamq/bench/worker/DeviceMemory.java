@@ -33,7 +33,7 @@ public final class DeviceMemory {
 
     private static void measure(CheckpointStore<?> store) throws InterruptedException {
         Gate<?> gate = Gate.ordered(store, Bootstrap.startAt(0)).build((event, tx) -> {});
-        SyntheticSource source = new SyntheticSource(DEVICES);
+        SyntheticSource source = new SyntheticSource("device-", DEVICES);
         Worker worker = source.worker().receiveMaximum(4096).batchSize(1024).start(gate);
         try (worker) {
             for (int devices = 0; devices < DEVICES; devices += STEP) {

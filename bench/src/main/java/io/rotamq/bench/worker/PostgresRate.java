@@ -27,10 +27,14 @@ public final class PostgresRate {
     private static final String INSERT = "INSERT INTO reading VALUES (?, ?, ?)";
     private static final int DEVICES = 200;
     private static final int THREADS = 4;
-    private static final int BATCH = 64;
-    private static final int WARM_UP_ROUNDS = 5;
+    private static final int WARM_UP_ROUNDS = 4;
     private static final int ROUNDS = 7;
-    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final List<Style> STYLES =
+            List.of(
+                    new Style("1 per commit", 1, false),
+                    new Style("64 per commit", 64, false),
+                    new Style("JDBC batch of 64", 64, true));
 
     private final List<Connection> connections = new ArrayList<>();
     private final AtomicLong written = new AtomicLong();
@@ -41,35 +45,54 @@ public final class PostgresRate {
         }
     }
 
+    private record Style(String name, int perCommit, boolean jdbcBatch) {}
+
     private interface Workload {
         long runUntil(long deadlineNanos) throws Exception;
     }
 
     public static void main(String[] args) throws Exception {
         PostgresRate plain = new PostgresRate(args[0]);
-        SyntheticSource source = new SyntheticSource(DEVICES);
+        List<Worker> workers = new ArrayList<>();
         try (JdbcStore store = JdbcStore.open(args[0])) {
             store.execute(
                     "CREATE TABLE reading (device TEXT, sequence BIGINT, payload BYTEA, PRIMARY KEY"
                             + " (device, sequence))");
-            var gate =
-                    Gate.ordered(store, Bootstrap.startAt(0))
-                            .build(
-                                    (event, tx) ->
-                                            tx.update(
-                                                    INSERT,
-                                                    event.device(),
-                                                    event.sequence(),
-                                                    event.message().payload()));
             Map<String, Workload> workloads = new LinkedHashMap<>();
-            workloads.put("worker", end -> source.send(count -> System.nanoTime() - end < 0));
-            workloads.put("no gate, auto-commit", end -> plain.write(1, end));
-            workloads.put("no gate, " + BATCH + " per commit", end -> plain.write(BATCH, end));
-            Worker worker = source.worker().commitThreads(THREADS).batchSize(BATCH).start(gate);
-            try (worker) {
+            for (Style style : STYLES) {
+                SyntheticSource source =
+                        new SyntheticSource("gated" + workers.size() + "-", DEVICES);
+                workers.add(
+                        source.worker()
+                                .commitThreads(THREADS)
+                                .batchSize(style.perCommit)
+                                .start(gate(store, style)));
+                workloads.put(style.name + ", no gate", end -> plain.write(style, end));
+                workloads.put(
+                        style.name + ", worker",
+                        end -> source.send(count -> System.nanoTime() - end < 0));
+            }
+            try {
                 compare(workloads);
+            } finally {
+                workers.forEach(Worker::close);
             }
         }
+    }
+
+    private static Gate<?> gate(JdbcStore store, Style style) {
+        return Gate.ordered(store, Bootstrap.startAt(0))
+                .build(
+                        (event, tx) -> {
+                            Object[] row = {
+                                event.device(), event.sequence(), event.message().payload()
+                            };
+                            if (style.jdbcBatch) {
+                                tx.batch(INSERT, row);
+                            } else {
+                                tx.update(INSERT, row);
+                            }
+                        });
     }
 
     private static void compare(Map<String, Workload> workloads) throws Exception {
@@ -89,24 +112,17 @@ public final class PostgresRate {
         }
         System.out.println();
         rates.values().forEach(Collections::sort);
-        double worker = rates.values().iterator().next().get(ROUNDS / 2);
         rates.forEach(
                 (name, all) ->
                         System.out.printf(
-                                "%-24s %,7.0f records/s (%,.0f to %,.0f); the worker reaches %.0f"
-                                        + " %%%n",
-                                name,
-                                all.get(ROUNDS / 2),
-                                all.getFirst(),
-                                all.getLast(),
-                                100 * worker / all.get(ROUNDS / 2)));
+                                "%-26s %,7.0f records/s (%,.0f to %,.0f)%n",
+                                name, all.get(ROUNDS / 2), all.getFirst(), all.getLast()));
     }
 
-    private long write(int perCommit, long deadline) throws Exception {
+    private long write(Style style, long deadline) throws Exception {
         List<Future<Long>> writers = new ArrayList<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            connections.forEach(
-                    c -> writers.add(threads.submit(() -> write(c, perCommit, deadline))));
+            connections.forEach(c -> writers.add(threads.submit(() -> write(c, style, deadline))));
         }
         long total = 0;
         for (Future<Long> writer : writers) {
@@ -115,7 +131,8 @@ public final class PostgresRate {
         return total;
     }
 
-    private long write(Connection connection, int perCommit, long deadline) throws SQLException {
+    private long write(Connection connection, Style style, long deadline) throws SQLException {
+        int perCommit = style.perCommit;
         connection.setAutoCommit(perCommit == 1);
         long count = 0;
         try (PreparedStatement insert = connection.prepareStatement(INSERT)) {
@@ -124,8 +141,13 @@ public final class PostgresRate {
                 insert.setString(1, "direct-" + n % DEVICES);
                 insert.setLong(2, n / DEVICES);
                 insert.setBytes(3, SyntheticSource.PAYLOAD);
-                insert.executeUpdate();
+                if (style.jdbcBatch) {
+                    insert.addBatch();
+                } else {
+                    insert.executeUpdate();
+                }
                 if (++count % perCommit == 0 && perCommit > 1) {
+                    insert.executeBatch();
                     connection.commit();
                 }
             }

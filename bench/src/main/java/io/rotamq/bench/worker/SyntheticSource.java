@@ -20,11 +20,13 @@ final class SyntheticSource implements MqttConnection {
     static final byte[] PAYLOAD = new byte[64];
 
     private final Semaphore acknowledged = new Semaphore(0);
+    private final String prefix;
     private final int devices;
     private Connector.@Nullable Listener listener;
     private long sent;
 
-    SyntheticSource(int devices) {
+    SyntheticSource(String prefix, int devices) {
+        this.prefix = prefix;
         this.devices = devices;
     }
 
@@ -45,7 +47,7 @@ final class SyntheticSource implements MqttConnection {
         for (; more.test(count); count++, sent++) {
             var identity =
                     List.of(
-                            Map.entry("device", "device-" + sent % devices),
+                            Map.entry("device", prefix + sent % devices),
                             Map.entry("sequence", Long.toString(sent / devices)));
             Objects.requireNonNull(listener)
                     .onMessage(

@@ -24,6 +24,7 @@ final class DeviceGate<T extends Transaction> {
     private int parked;
     private @Nullable String stopReason;
     private boolean restartTimer;
+    private boolean parkedEarlyRecord;
     private int appliedFromBuffer;
     private int skipped;
 
@@ -101,6 +102,7 @@ final class DeviceGate<T extends Transaction> {
         if (parked < settings.gapCapacity() || event.sequence() == next) {
             lease.park(event);
             parked++;
+            parkedEarlyRecord = true;
             return Outcome.PARKED;
         }
         if (stopReason == null) {
@@ -198,7 +200,10 @@ final class DeviceGate<T extends Transaction> {
         if (parked > 0) {
             boolean newGap = advanced || restartTimer || before.parked() == 0;
             waitingSince = newGap ? settings.clock().millis() : before.waitingSince();
-            release(released);
+            // An early record closes no gap, so looking for successors would be a wasted query.
+            if (advanced || !parkedEarlyRecord) {
+                release(released);
+            }
         }
         return new Checkpoint(key, next, history.toBytes(), parked, waitingSince, stopReason);
     }

@@ -112,6 +112,11 @@ final class JdbcLease implements Lease<JdbcTransaction> {
 
     @Override
     public void commit(List<Checkpoint> checkpoints) {
+        try {
+            transaction.flush();
+        } catch (SQLException e) {
+            throw Sql.failure(e);
+        }
         long[] expected = checkpoints.stream().mapToLong(c -> row(c.key()).storedToken()).toArray();
         if (expected.length > 0
                 && dialect.write(sql, checkpoints, expected, transaction.fencingToken())

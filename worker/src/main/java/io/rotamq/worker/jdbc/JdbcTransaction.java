@@ -7,6 +7,8 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcTransaction implements Transaction {
     private final Connection connection;
     private final long fencingToken;
+    private final List<@Nullable Object[]> batch = new ArrayList<>();
+    private String batchSql = "";
+    private @Nullable SQLException batchFailure;
     private volatile boolean ended;
 
     JdbcTransaction(Connection connection, long fencingToken) {
@@ -24,10 +29,48 @@ public final class JdbcTransaction implements Transaction {
 
     /** Runs one statement with a parameter for each {@code ?}, and returns the update count. */
     public int update(String sql, @Nullable Object... parameters) throws SQLException {
-        checkActive();
+        flush();
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             Sql.bind(statement, parameters);
             return statement.executeUpdate();
+        }
+    }
+
+    /**
+     * Like {@link #update}, but consecutive calls with the same SQL, across records, are sent as
+     * one JDBC batch before the next other statement. The parameters must not be modified
+     * afterwards.
+     */
+    public void batch(String sql, @Nullable Object... parameters) throws SQLException {
+        checkActive();
+        if (!sql.equals(batchSql)) {
+            flush();
+            batchSql = sql;
+        }
+        batch.add(parameters.clone());
+    }
+
+    /**
+     * Sends the batch. A failure is final: it may belong to an earlier record than the caller's.
+     */
+    void flush() throws SQLException {
+        checkActive();
+        if (batchFailure != null) {
+            throw batchFailure;
+        }
+        if (batch.isEmpty()) {
+            return;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(batchSql)) {
+            for (@Nullable Object[] parameters : batch) {
+                Sql.bind(statement, parameters);
+                statement.addBatch();
+            }
+            statement.executeBatch();
+            batch.clear();
+        } catch (SQLException e) {
+            batchFailure = e;
+            throw e;
         }
     }
 
@@ -47,7 +90,7 @@ public final class JdbcTransaction implements Transaction {
         if (name.equals("close")) {
             return null;
         }
-        checkActive();
+        flush();
         boolean endsTransaction =
                 arguments == null
                         ? name.equals("commit") || name.equals("rollback")

@@ -71,6 +71,9 @@ final class PostgresDialect implements Dialect {
             Schema.create(sql, "TEXT COLLATE \"C\"", "BYTEA", "BIGSERIAL PRIMARY KEY");
             // Free space in each page lets checkpoint updates skip the indexes.
             sql.update("ALTER TABLE {p}checkpoint SET (fillfactor = 50)");
+            // Truncated while empty, the table would get sequential scans planned for the next
+            // burst.
+            sql.update("ALTER TABLE {p}parked SET (vacuum_truncate = false)");
             sql.update("CREATE SEQUENCE IF NOT EXISTS {p}token");
         }
     }

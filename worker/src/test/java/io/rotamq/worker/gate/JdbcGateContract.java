@@ -12,6 +12,7 @@ import io.rotamq.worker.testkit.Fixtures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,37 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
                 .isInstanceOf(HandlerException.class);
         assertThat(effects()).isEmpty();
         assertThat(offer(gate, 1)).containsExactly(Outcome.COMMITTED);
+    }
+
+    @Test
+    void batchedStatementsKeepTheirPlaceAmongOthers() throws Exception {
+        var gate =
+                fromOne()
+                        .build(
+                                (event, tx) -> {
+                                    tx.batch(
+                                            "INSERT INTO effect VALUES (?)", "" + event.sequence());
+                                    if (event.sequence() == 2) {
+                                        tx.update("UPDATE effect SET id = id || '!'");
+                                    }
+                                });
+        gate.commit(Stream.of(a(1), a(2), a(3)).map(event -> gate.prepare(event, false)).toList());
+        assertThat(effects()).containsExactly("1!", "2!", "3");
+    }
+
+    @Test
+    void aFailedBatchFailsTheTransactionEvenIfTheEffectCatchesIt() {
+        var gate =
+                fromOne()
+                        .build(
+                                (event, tx) -> {
+                                    tx.batch("INSERT INTO missing VALUES (1)");
+                                    assertThatThrownBy(() -> insert(event, tx))
+                                            .isInstanceOf(SQLException.class);
+                                });
+        assertThatThrownBy(() -> offer(gate, 1))
+                .isInstanceOf(HandlerException.class)
+                .hasMessageContaining("missing");
     }
 
     @Test
