@@ -10,7 +10,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Window;
-import io.rotamq.mqtt.Publish;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * until all that was claimed under the old one has been answered ({@link Group#awaitReturns}).
  */
 final class RemoteSession implements Recipient {
-    /** Rough bytes of a packet besides what its publish says: more than there are. */
-    private static final int OVERHEAD = 32;
-
     /** How often it is found full before it is tried all the same. */
     private static final int PROBES = 5;
 
@@ -215,13 +211,7 @@ final class RemoteSession implements Recipient {
 
     @Override
     public boolean fits(Message message, Grant grant) {
-        long largest = record.largest();
-        if (largest == Long.MAX_VALUE) {
-            return true;
-        }
-        Publish publish = message.publish();
-        long size = (long) publish.payload().length + publish.properties().length;
-        return size + publish.topic().length() + OVERHEAD <= largest;
+        return record.fits(message.publish(), grant.qosOf(message));
     }
 
     /** The registry says something new of it; the group has to be refreshed then. */

@@ -118,6 +118,7 @@ public final class Announcements implements Announcer {
     private static MemberRecord record(Member member) {
         Recipient session = member.recipient();
         Attachment attachment = session.attachment();
+        int[] identifiers = member.grant().identifiers();
         return new MemberRecord(
                 member.grant().qos(),
                 session.isOnline(),
@@ -125,7 +126,8 @@ public final class Announcements implements Announcer {
                 session.isDurable(),
                 attachment == null ? 0 : attachment.window(),
                 attachment == null ? Long.MAX_VALUE : attachment.largest(),
-                member.keys().globs());
+                member.keys().globs(),
+                identifiers.length == 0 ? 0 : identifiers[0]);
     }
 
     private Fact fact(Keys key) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.registry;
 
+import io.rotamq.mqtt.Publish;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * @param window how many messages it may have unacknowledged
  * @param largest bytes of the largest packet that its client takes
  * @param keys globs of the routing keys that it takes; empty for every key
+ * @param identifier its Subscription Identifier, which counts towards {@code largest}; 0 for none
  */
 public record MemberRecord(
         int qos,
@@ -20,7 +22,23 @@ public record MemberRecord(
         boolean durable,
         int window,
         long largest,
-        List<String> keys) {
+        List<String> keys,
+        int identifier) {
+    /** Assumed when a record does not say. */
+    private static final int LARGEST_IDENTIFIER = 268_435_455;
+
+    /** With room for any Subscription Identifier. */
+    public MemberRecord(
+            int qos,
+            boolean online,
+            boolean outlives,
+            boolean durable,
+            int window,
+            long largest,
+            List<String> keys) {
+        this(qos, online, outlives, durable, window, largest, keys, LARGEST_IDENTIFIER);
+    }
+
     public static MemberRecord parse(String text) {
         Facts facts = Facts.parse(text);
         String keys = facts.text("keys", "");
@@ -31,7 +49,29 @@ public record MemberRecord(
                 facts.number("durable", 0) != 0,
                 (int) facts.number("window", 1),
                 facts.number("largest", Long.MAX_VALUE),
-                keys.isEmpty() ? List.of() : List.of(keys.split("\n", -1)));
+                keys.isEmpty() ? List.of() : List.of(keys.split("\n", -1)),
+                (int) facts.number("identifier", LARGEST_IDENTIFIER));
+    }
+
+    /** Whether the MQTT 5 PUBLISH of a delivery is within the client's Maximum Packet Size. */
+    public boolean fits(Publish publish, int deliveryQos) {
+        if (largest == Long.MAX_VALUE) {
+            return true;
+        }
+        long properties =
+                (long) publish.properties().length
+                        + (publish.messageExpiry() < 0 ? 0 : 1 + Integer.BYTES)
+                        + (identifier == 0 ? 0 : 1 + varintSize(identifier));
+        long header =
+                (long) Short.BYTES
+                        + publish.topic().length()
+                        + (deliveryQos == 0 ? 0 : Short.BYTES);
+        long remaining = header + varintSize(properties) + properties + publish.payload().length;
+        return 1 + varintSize(remaining) + remaining <= largest;
+    }
+
+    private static int varintSize(long value) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value | 1), 7);
     }
 
     @Override
@@ -44,7 +84,7 @@ public record MemberRecord(
                         .with("durable", durable ? 1 : 0)
                         .with("window", window);
         if (largest != Long.MAX_VALUE) {
-            facts.with("largest", largest);
+            facts.with("largest", largest).with("identifier", identifier);
         }
         if (!keys.isEmpty()) {
             facts.with("keys", String.join("\n", keys));

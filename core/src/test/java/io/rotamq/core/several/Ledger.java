@@ -10,7 +10,6 @@ import io.rotamq.core.several.Messages.Due;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;
 import io.rotamq.core.several.Wire.Arrival;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
@@ -242,16 +241,11 @@ final class Ledger implements Account, Bystander {
         }
     }
 
-    /** What a node subscribes to is leased: while it is taken for gone nothing is owed to it. */
+    /** Plain routes are leased; a persistent member's group is owed messages whatever happens. */
     private boolean isKnown(Device.Wanted wanted, Message message, Host at) {
-        if (!excluded) {
-            return true;
-        }
-        if (!wanted.isShared()) {
-            return NodeInsight.peers(at.node(), message.topic) == world.plan.nodes() - 1;
-        }
-        Group group = NodeInsight.group(at.node(), wanted.filter());
-        return group != null && group.isDurable() == world.plan.durable();
+        return !excluded
+                || wanted.isShared()
+                || NodeInsight.peers(at.node(), message.topic) == world.plan.nodes() - 1;
     }
 
     // ---- what happens to nodes
