@@ -1,5 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.storage.cold.ColdUsage;
+import java.util.Map;
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.port.Store;
@@ -119,19 +121,14 @@ final class StoreCommand implements Callable<Integer> {
         }
 
         private static Table table(List<StreamDefinition> streams, StoreView store) {
-            Table table = new Table("STREAM", "PARTITIONS", "LOCAL MESSAGES", "SUBSCRIPTIONS");
-            for (StreamDefinition stream : streams) {
-                table.add(
-                        stream.name(),
-                        stream.partitions(),
-                        IntStream.range(0, stream.partitions())
-                                .mapToLong(each -> store.records(stream.logName(each)))
-                                .sum(),
-                        stream.subscriptions().stream()
-                                .map(each -> each.group().toString())
-                                .collect(Collectors.joining(" ")));
-            }
-            return table;
+            Map<String, ColdUsage> offloaded = ColdUsage.byLog(visitor -> store.forEach(Kind.META, visitor));
+Table table = new Table("STREAM", "PARTITIONS", "LOCAL MESSAGES", "COLD MESSAGES", "COLD BYTES", "SUBSCRIPTIONS");
+for (StreamDefinition stream : streams) {
+List<String> logs = IntStream.range(0, stream.partitions()).mapToObj(stream::logName).toList();
+ColdUsage cold = logs.stream().map(log -> offloaded.getOrDefault(log, ColdUsage.NONE)).reduce(ColdUsage.NONE, ColdUsage::plus);
+table.add(stream.name(), stream.partitions(), logs.stream().mapToLong(store::records).sum(), cold.records(), cold.bytes(), stream.subscriptions().stream().map(each -> each.group().toString()).collect(Collectors.joining(" ")));
+}
+return table;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -51,7 +52,9 @@ class StreamsExampleTest {
         }
     }
 
-    private void run(String line) throws IOException, InterruptedException {
+    @Test void theReadmeShowsTheSameCommands() throws IOException { assertThat(Path.of("../README.md")).content(UTF_8).contains(StreamOperator.example("sh")); }
+
+private void run(String line) throws IOException, InterruptedException {
         if (line.startsWith("./rotamq start")) {
             brokers.add(BrokerProcess.start(directory.resolve("demo"), BrokerProcess.ADMINISTERED));
             return;
