@@ -1,7 +1,5 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.storage.cold.ColdUsage;
-import java.util.Map;
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.port.Store;
@@ -11,11 +9,13 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.storage.StoreView;
+import io.rotamq.storage.cold.ColdUsage;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -121,14 +121,34 @@ final class StoreCommand implements Callable<Integer> {
         }
 
         private static Table table(List<StreamDefinition> streams, StoreView store) {
-            Map<String, ColdUsage> offloaded = ColdUsage.byLog(visitor -> store.forEach(Kind.META, visitor));
-Table table = new Table("STREAM", "PARTITIONS", "LOCAL MESSAGES", "COLD MESSAGES", "COLD BYTES", "SUBSCRIPTIONS");
-for (StreamDefinition stream : streams) {
-List<String> logs = IntStream.range(0, stream.partitions()).mapToObj(stream::logName).toList();
-ColdUsage cold = logs.stream().map(log -> offloaded.getOrDefault(log, ColdUsage.NONE)).reduce(ColdUsage.NONE, ColdUsage::plus);
-table.add(stream.name(), stream.partitions(), logs.stream().mapToLong(store::records).sum(), cold.records(), cold.bytes(), stream.subscriptions().stream().map(each -> each.group().toString()).collect(Collectors.joining(" ")));
-}
-return table;
+            Map<String, ColdUsage> offloaded =
+                    ColdUsage.byLog(visitor -> store.forEach(Kind.META, visitor));
+            Table table =
+                    new Table(
+                            "STREAM",
+                            "PARTITIONS",
+                            "LOCAL MESSAGES",
+                            "COLD MESSAGES",
+                            "COLD BYTES",
+                            "SUBSCRIPTIONS");
+            for (StreamDefinition stream : streams) {
+                List<String> logs =
+                        IntStream.range(0, stream.partitions()).mapToObj(stream::logName).toList();
+                ColdUsage cold =
+                        logs.stream()
+                                .map(log -> offloaded.getOrDefault(log, ColdUsage.NONE))
+                                .reduce(ColdUsage.NONE, ColdUsage::plus);
+                table.add(
+                        stream.name(),
+                        stream.partitions(),
+                        logs.stream().mapToLong(store::records).sum(),
+                        cold.records(),
+                        cold.bytes(),
+                        stream.subscriptions().stream()
+                                .map(each -> each.group().toString())
+                                .collect(Collectors.joining(" ")));
+            }
+            return table;
         }
     }
 

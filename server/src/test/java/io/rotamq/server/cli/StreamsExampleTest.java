@@ -52,9 +52,12 @@ class StreamsExampleTest {
         }
     }
 
-    @Test void theReadmeShowsTheSameCommands() throws IOException { assertThat(Path.of("../README.md")).content(UTF_8).contains(StreamOperator.example("sh")); }
+    @Test
+    void theReadmeShowsTheSameCommands() throws IOException {
+        assertThat(Path.of("../README.md")).content(UTF_8).contains(StreamOperator.example("sh"));
+    }
 
-private void run(String line) throws IOException, InterruptedException {
+    private void run(String line) throws IOException, InterruptedException {
         if (line.startsWith("./rotamq start")) {
             brokers.add(BrokerProcess.start(directory.resolve("demo"), BrokerProcess.ADMINISTERED));
             return;

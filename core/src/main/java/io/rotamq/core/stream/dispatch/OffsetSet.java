@@ -7,8 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A sparse bit set of offsets, whose size does not depend on the distance between them. */
 final class OffsetSet {
+    private static final int CACHED_WORDS = 128;
+
     private final TreeMap<Long, Word> words = new TreeMap<>();
-    private @Nullable Word recent;
+
+    /** Direct-mapped, since the acknowledgements of several consumers interleave. */
+    private final @Nullable Word[] cache = new Word[CACHED_WORDS];
+
     private long size;
 
     private static final class Word {
@@ -44,7 +49,7 @@ final class OffsetSet {
         size--;
         if (word.bits == 0) {
             words.remove(word.base);
-            recent = null;
+            cache[slot(offset)] = null;
         }
     }
 
@@ -80,9 +85,15 @@ final class OffsetSet {
 
     private @Nullable Word find(long offset) {
         long base = offset & -Long.SIZE;
-        if (recent == null || recent.base != base) {
-            recent = words.get(base);
+        Word word = cache[slot(offset)];
+        if (word == null || word.base != base) {
+            word = words.get(base);
+            cache[slot(offset)] = word;
         }
-        return recent;
+        return word;
+    }
+
+    private static int slot(long offset) {
+        return (int) (offset / Long.SIZE) & (CACHED_WORDS - 1);
     }
 }
