@@ -48,6 +48,7 @@ final class Faults {
                                 }
                                 return publish;
                             });
+            case "stalls w2 until A3" -> stallUntil("A3");
             case "swaps A1 and A2" -> onDelivery(Faults::swap);
             case "resends while connected" ->
                     onDelivery(
@@ -180,6 +181,16 @@ final class Faults {
                 link.peer(to).inject(link.peer(from).deliveries.getFirst());
             }
             return packet;
+        };
+    }
+
+    private static Fault stallUntil(String event) {
+        Fault stall = drop((link, _) -> link.name.equals("w2"));
+        return (link, toClient, packet) -> {
+            if (!toClient && packet instanceof MqttPublishMessage publish && is(publish, event)) {
+                link.peer("w2").deliveries.forEach(link.peer("w2")::send);
+            }
+            return stall.apply(link, toClient, packet);
         };
     }
 

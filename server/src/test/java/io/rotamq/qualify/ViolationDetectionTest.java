@@ -80,6 +80,7 @@ class ViolationDetectionTest {
             textBlock =
                     """
                     overlap-distinct  | sends a copy per subscription | 2 copies with identifiers [1] and [2]
+                    full-member       | stalls w2 until A3            | stalled until the next publish
                     qos1-reconnect    | clears DUP                    | as a new delivery
                     session-end       | loses A1 for w2               | The record was lost
                     loss-after-commit | reassigns to w2               | Deliveries: 3; commits through the gate: 1

@@ -220,7 +220,17 @@ final class GroupChecks {
         scenario.await(() -> Expectations.missing(events, List.of(available)).isEmpty());
         int waiting = Expectations.missing(events, List.of(available)).size();
         recover.run();
-        Expectations.deliveredOnce(scenario, events, List.of(unavailable, available));
+        List<Client> both = List.of(unavailable, available);
+        boolean stalled = !scenario.await(() -> Expectations.missing(events, both).isEmpty());
+        if (stalled) {
+            scenario.publish("A", 1); // tells a queue that needs a wake-up from a loss
+        }
+        Expectations.deliveredOnce(scenario, events, both);
+        if (stalled) {
+            return Finding.choice(
+                    "Records stalled until the next publish, even after the member was no longer %s."
+                            .formatted(state));
+        }
         return Finding.choice(
                 waiting == 0
                         ? "The %s member was skipped: the other received all %d records."
