@@ -33,6 +33,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <test.jvm-options/>
+    <excludedGroups>full</excludedGroups>
 
     <!-- The newest Netty whose native transport can be had with it. -->
     <netty.version>4.2.18.Final</netty.version>
@@ -413,7 +415,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Netty reaches native memory and its event loops' selectors through these. -->
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm-options}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <runOrder>alphabetical</runOrder>
             <!-- The console tells what failed; what tests print lies beside their reports. -->
@@ -551,4 +553,46 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Adds the tests tagged "full". Tests read the same property to run more seeds and rounds. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>rotamq.full</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <!-- Tests an existing build without writing to it, so that several Maven runs can share it. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

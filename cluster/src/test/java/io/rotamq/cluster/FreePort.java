@@ -1,8 +1,11 @@
 package io.rotamq.cluster;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -18,17 +21,28 @@ public final class FreePort {
     private static final AtomicInteger NEXT =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
+    private static final Queue<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
+
     private FreePort() {}
 
     /** One that nobody listens at, and that this JVM has not given to anybody yet. */
     public static int take() {
         for (int tried = 0; tried < COUNT; tried++) {
             int port = LOWEST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
-            if (isFree(port)) {
+            if (reserve(port) && isFree(port)) {
                 return port;
             }
         }
         throw new IllegalStateException("no port is free from " + LOWEST + " on");
+    }
+
+    /** Holds the UDP port of the same number, as a lock against test JVMs that run concurrently. */
+    private static boolean reserve(int port) {
+        try {
+            return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SimulationTest {
     private static final long FIRST = Long.getLong("sim.first", 1);
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 900);
+    private static final int SEEDS =
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 900 : 200);
     private static final int STEPS = Integer.getInteger("sim.steps", 600);
 
     @Test

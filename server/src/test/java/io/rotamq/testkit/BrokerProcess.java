@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A broker in a process of its own, on free ports and a data directory; can be killed. */
 public final class BrokerProcess implements AutoCloseable {
@@ -21,6 +24,9 @@ public final class BrokerProcess implements AutoCloseable {
     public static final String ADMINISTERED = "admin.enabled=true";
 
     private static final String HEAP = System.getProperty("rotamq.test.heap", "256m");
+
+    /** The server jar in a distribution built from the current sources; {@code ./check} sets it. */
+    private static final @Nullable String DISTRIBUTION_JAR = System.getProperty("rotamq.test.jar");
 
     private static final Pattern ENDPOINT = Pattern.compile("(\\w+) 127\\.0\\.0\\.1:(\\d+)");
 
@@ -97,11 +103,8 @@ public final class BrokerProcess implements AutoCloseable {
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx" + HEAP));
         command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(options);
-        command.addAll(
-                List.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ObedientBroker.class.getName()));
+        command.addAll(classPathOptions());
+        command.add(ObedientBroker.class.getName());
         command.addAll(List.of("start", "--data", data.toString()));
         for (String setting :
                 List.of(
@@ -120,6 +123,29 @@ public final class BrokerProcess implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("ROTAMQ_"));
         return builder;
+    }
+
+    /** With a distribution, its jars come first, and its AOT cache halves the cost of a start. */
+    private static List<String> classPathOptions() {
+        String classPath = System.getProperty("java.class.path");
+        if (DISTRIBUTION_JAR == null) {
+            return List.of("-cp", classPath);
+        }
+        Path jar = Path.of(DISTRIBUTION_JAR);
+        // Looking up a resource opens every jar, so those of the test libraries are left out.
+        String fixtures =
+                Stream.of(classPath.split(File.pathSeparator))
+                        .filter(
+                                entry ->
+                                        entry.endsWith("test-classes")
+                                                || entry.endsWith("-tests.jar"))
+                        .collect(Collectors.joining(File.pathSeparator));
+        return List.of(
+                "@" + jar.resolveSibling("jvm.options"),
+                "-XX:CompileThresholdScaling=1",
+                "-XX:AOTCache=" + jar.resolveSibling("rotamq.aot"),
+                "-cp",
+                jar + File.pathSeparator + fixtures);
     }
 
     public int port() {

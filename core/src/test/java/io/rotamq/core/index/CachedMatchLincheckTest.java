@@ -51,7 +51,7 @@ public class CachedMatchLincheckTest {
     void cachedResultsMissNoChangeThatHasReturned() {
         new ModelCheckingOptions()
                 .iterations(10)
-                .invocationsPerIteration(500)
+                .invocationsPerIteration(Boolean.getBoolean("rotamq.full") ? 500 : 50)
                 .threads(2)
                 .actorsPerThread(3)
                 .actorsBefore(2)

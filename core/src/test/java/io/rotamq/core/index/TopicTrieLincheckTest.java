@@ -62,7 +62,7 @@ public class TopicTrieLincheckTest {
     void changesAndLookUpsAreLinearizable() {
         new ModelCheckingOptions()
                 .iterations(10)
-                .invocationsPerIteration(500)
+                .invocationsPerIteration(Boolean.getBoolean("rotamq.full") ? 500 : 50)
                 .threads(2)
                 .actorsPerThread(3)
                 .actorsBefore(3)

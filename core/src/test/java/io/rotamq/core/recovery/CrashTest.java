@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
  * identifier that it had; and in the end nothing is left in the store.
  */
 class CrashTest {
-    private static final int SEEDS = Integer.getInteger("rotamq.crash.seeds", 400);
+    private static final int SEEDS =
+            Integer.getInteger("rotamq.crash.seeds", Boolean.getBoolean("rotamq.full") ? 400 : 150);
     private static final int MESSAGES = 12;
     private static final String GROUP = "$share/g/t";
 

@@ -75,7 +75,8 @@ class ProcessTest {
     }
 
     private Process run(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
+        // A shell starts background jobs with SIGINT ignored, which the child would inherit.
+        List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
