@@ -42,7 +42,7 @@ class QualifyCommandTest {
             assertThat(run.err()).isEmpty();
             assertThat(run.out())
                     .contains(
-                            "[ 1/25] selection", "conforms: 16, permitted choice: 9, violates: 0");
+                            "[ 1/26] selection", "conforms: 17, permitted choice: 9, violates: 0");
             assertThat(run.finding("order-with-gate", "observed")).startsWith("0 of 12");
             assertThat(run.finding("missing-predecessor", "observed"))
                     .contains("A1, B1, B2 during the gap, and A2, A3 once");

@@ -38,6 +38,7 @@ class ViolationDetectionTest {
                     offline-member      | forgets sessions                   | MQTT-3.1.2-23
                     all-offline         | loses A2                           | MQTT-4.5.0-1
                     full-member         | ignores Receive Maximum            | MQTT-3.3.4-9
+                    receive-maximum     | ignores Receive Maximum            | MQTT-3.3.4-9
                     loss-before-commit  | loses resends                      | MQTT-4.4.0-1
                     loss-after-commit   | loses resends                      | MQTT-4.4.0-1
                     session-end         | loses A2                           | MQTT-4.5.0-1

@@ -57,7 +57,12 @@ final class GroupChecks {
                             "full-member",
                             "Records are published while w1, with Receive Maximum 1, withholds an"
                                     + " acknowledgement.",
-                            GroupChecks::fullMember));
+                            GroupChecks::fullMember),
+                    new Check(
+                            "receive-maximum",
+                            "The only member has Receive Maximum 4 and a backlog, and acknowledges"
+                                    + " one record.",
+                            GroupChecks::receiveMaximum));
 
     private static final String DEVICES = "ABCDEFGH";
     private static final int PUBLISHERS = 8;
@@ -208,6 +213,20 @@ final class GroupChecks {
                     full.onDelivery(Delivery::complete);
                     held.complete();
                 });
+    }
+
+    /** The client itself ends the check when a delivery exceeds its Receive Maximum. */
+    private static Finding receiveMaximum(Scenario scenario) {
+        Client member = scenario.client("w1").receiveMaximum(4).holding().join(1);
+        Delivery first = Expectations.deliverTo(scenario, member, 1);
+        List<EventId> backlog = scenario.publish(DEVICES, 1);
+        first.complete();
+        scenario.settle();
+        member.onDelivery(Delivery::complete).deliveries().stream()
+                .skip(1)
+                .forEach(Delivery::complete);
+        Expectations.delivered(scenario, backlog, List.of(member));
+        return Finding.conforms("The member never had more than 4 unacknowledged deliveries.");
     }
 
     private static Finding whileUnavailable(
