@@ -87,8 +87,9 @@ final class EtcdUser implements AutoCloseable {
 
     /** From now on only users are let in: root, and this one for keys with this prefix. */
     void requireUser(String user, String password, String prefix) {
+        // One deadline covers all eight calls, two of which hash a password.
         AuthGrpc.AuthBlockingStub auth =
-                AuthGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+                AuthGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
         EtcdKeys keys = new EtcdKeys(prefix);
         auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("r").build());
         auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());

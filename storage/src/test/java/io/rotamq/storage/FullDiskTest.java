@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 
 /** On a small file system of its own, where that may be mounted. */
 class FullDiskTest {
@@ -30,6 +32,12 @@ class FullDiskTest {
     private Path disk;
     private final Recorder recorder = new Recorder();
     private final Random random = new Random(1);
+
+    /** Otherwise the first store maps it from the small disk, which then cannot be unmounted. */
+    @BeforeAll
+    static void loadNativeLibrary() {
+        RocksDB.loadLibrary();
+    }
 
     @BeforeEach
     void mount() throws IOException {
