@@ -1,10 +1,12 @@
 package io.rotamq.core.retry;
 
+import java.util.List;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 
 /**
  * A message that a subscription gave up.
@@ -17,7 +19,7 @@ public record DeadLetter(Publish original, String publisher, String subscription
     /** The client identifier under which dead letters are published, stored and forwarded. */
     public static final String CLIENT_ID = "$dead-letter";
 
-    private static final int USER_PROPERTY = 0x26;
+    private static final byte USER_PROPERTY = 0x26;
 
     /** Whether the original is a dead letter itself: publishing it again could loop. */
     public boolean isRepeated() {
@@ -26,33 +28,19 @@ public record DeadLetter(Publish original, String publisher, String subscription
 
     /** The original's payload and properties, then its origin; QoS 1, without retain or expiry. */
     public Publish toPublish(TopicName topic) {
-        ByteArrayOutputStream properties = new ByteArrayOutputStream();
-        properties.writeBytes(original.properties());
-        append(properties, "original-topic", original.topic().toString());
-        append(properties, "original-publisher", publisher);
-        append(properties, "dead-letter-subscription", subscription);
-        append(properties, "dead-letter-consumer", failure.consumer());
-        append(properties, "dead-letter-reason", failure.reason().label());
-        append(properties, "dead-letter-attempts", Integer.toString(failure.attempts()));
-        return new Publish(
-                topic, original.payload(), 1, false, false, 0, -1, properties.toByteArray());
-    }
+        List<byte[]> parts = List.of(original.properties(),
+userProperty("original-topic", original.topic().toString()), userProperty("original-publisher", publisher), userProperty("dead-letter-subscription", subscription), userProperty("dead-letter-consumer", failure.consumer()), userProperty("dead-letter-reason", failure.reason().label()), userProperty("dead-letter-attempts", Integer.toString(failure.attempts())));
+ByteBuffer properties = ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+parts.forEach(properties::put);
+return new Publish(topic, original.payload(), 1, false, false, 0, -1, properties.array());
+}
 
-    private static void append(ByteArrayOutputStream out, String name, String value) {
-        out.write(USER_PROPERTY);
-        writeString(out, name);
-        writeString(out, value);
-    }
-
-    /** Truncates between characters: a {@code $queue/} filter grows when it is spelled out. */
-    private static void writeString(ByteArrayOutputStream out, String text) {
-        byte[] utf8 = text.getBytes(UTF_8);
-        int length = Math.min(utf8.length, 0xFFFF);
-        while (length < utf8.length && (utf8[length] & 0xC0) == 0x80) {
-            length--;
-        }
-        out.write(length >>> Byte.SIZE);
-        out.write(length);
-        out.write(utf8, 0, length);
-    }
+/** Truncates between characters: a {@code $queue/} filter grows when it is spelled out. */
+private static byte[] userProperty(String name, String value) {
+byte[] key = name.getBytes(UTF_8);
+byte[] text = value.getBytes(UTF_8);
+int length = Math.min(text.length, 0xFFFF);
+while (length < text.length && (text[length] & 0xC0) == 0x80) { length--; }
+return ByteBuffer.allocate(1 + 2 * Short.BYTES + key.length + length).put(USER_PROPERTY).putShort((short) key.length).put(key).putShort((short) length).put(text, 0, length).array();
+}
 }
