@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
@@ -167,8 +168,7 @@ final class Quiescence {
         simulation.regimes.checkObeys(group);
         Regime regime = simulation.regimes.of(group);
         simulation.check(
-                regime.changes > 0
-                        || group.pending() <= regime.settings.backlog().maximumMessages(),
+                regime.changes > 0 || group.pending() <= mostPending(regime.settings.backlog()),
                 "%s in the backlog of %s",
                 group.pending(),
                 group);
@@ -184,6 +184,18 @@ final class Quiescence {
                     group.pending(),
                     group);
         }
+    }
+
+    /** {@code reject_new} also keeps what members return, and what shards admitted at one time. */
+    private int mostPending(BacklogLimits limits) {
+        if (limits.overflow() != Overflow.REJECT_NEW) {
+            return limits.maximumMessages();
+        }
+        CoreSettings.Sessions sessions = simulation.scenario.core().sessions();
+        return limits.maximumMessages()
+                + node().shards()
+                + simulation.clients.size()
+                        * (sessions.maximumInflight() + sessions.maximumQueued());
     }
 
     /** When no session has anything, nothing holds a key. */

@@ -101,6 +101,51 @@ class MemoryIsolationTest {
     }
 
     @Test
+    void severalAbandonedGroupsEvictNothingFromASmallSession() {
+        try (TestBroker broker =
+                TestBroker.start("limits.memory=4MiB", "sharing.backlog.overflow=drop_oldest")) {
+            RawClient device = broker.v4();
+            for (int group = 0; group < 3; group++) {
+                abandon(broker, "gone" + group, "$share/gone/big/" + group);
+                for (int id = 1; id <= 150; id++) {
+                    device.publish(large("big/" + group, id));
+                }
+            }
+            abandon(broker, "small", "commands");
+
+            List<String> commands = publish(device, "commands", 600);
+
+            RawClient back = broker.client(ConnectPacket.v5("small").lasting(3_600));
+            assertThat(back.receive(600)).extracting(Received::text).isEqualTo(commands);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max-bytes=100KiB", "max-messages=10"})
+    void rejectNewNeverEvictsAnAcknowledgedMessage(String bound) {
+        try (TestBroker broker =
+                TestBroker.start(
+                        "sharing.backlog.overflow=reject_new", "sharing.backlog." + bound)) {
+            RawClient worker =
+                    broker.client(
+                            ConnectPacket.v5("w").lasting(3_600).with(Property.RECEIVE_MAXIMUM, 5));
+            worker.subscribe("$share/pool/jobs", 1);
+            RawClient publisher = broker.v5();
+            int accepted = 0;
+            while (publisher.publish(large("jobs", 1)).code() != 0x97) {
+                assertThat(++accepted).isLessThanOrEqualTo(15);
+            }
+
+            worker.leave();
+
+            RawClient successor = broker.v5();
+            successor.subscribe("$share/pool/jobs", 1);
+            assertThat(successor.receive(accepted)).hasSizeGreaterThan(10);
+            assertThat(broker.dropped(DropReason.BACKLOG_FULL)).isZero();
+        }
+    }
+
+    @Test
     void aBroadcastToOfflineSessionsIsChargedOnce() {
         try (TestBroker broker = TestBroker.start("limits.memory=1MiB", "node.shards=1")) {
             for (int i = 0; i < 60; i++) {

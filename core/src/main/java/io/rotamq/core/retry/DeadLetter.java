@@ -1,12 +1,11 @@
 package io.rotamq.core.retry;
 
-import java.util.List;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A message that a subscription gave up.
@@ -28,19 +27,35 @@ public record DeadLetter(Publish original, String publisher, String subscription
 
     /** The original's payload and properties, then its origin; QoS 1, without retain or expiry. */
     public Publish toPublish(TopicName topic) {
-        List<byte[]> parts = List.of(original.properties(),
-userProperty("original-topic", original.topic().toString()), userProperty("original-publisher", publisher), userProperty("dead-letter-subscription", subscription), userProperty("dead-letter-consumer", failure.consumer()), userProperty("dead-letter-reason", failure.reason().label()), userProperty("dead-letter-attempts", Integer.toString(failure.attempts())));
-ByteBuffer properties = ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
-parts.forEach(properties::put);
-return new Publish(topic, original.payload(), 1, false, false, 0, -1, properties.array());
-}
+        List<byte[]> parts =
+                List.of(
+                        original.properties(),
+                        userProperty("original-topic", original.topic().toString()),
+                        userProperty("original-publisher", publisher),
+                        userProperty("dead-letter-subscription", subscription),
+                        userProperty("dead-letter-consumer", failure.consumer()),
+                        userProperty("dead-letter-reason", failure.reason().label()),
+                        userProperty("dead-letter-attempts", Integer.toString(failure.attempts())));
+        ByteBuffer properties =
+                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+        parts.forEach(properties::put);
+        return new Publish(topic, original.payload(), 1, false, false, 0, -1, properties.array());
+    }
 
-/** Truncates between characters: a {@code $queue/} filter grows when it is spelled out. */
-private static byte[] userProperty(String name, String value) {
-byte[] key = name.getBytes(UTF_8);
-byte[] text = value.getBytes(UTF_8);
-int length = Math.min(text.length, 0xFFFF);
-while (length < text.length && (text[length] & 0xC0) == 0x80) { length--; }
-return ByteBuffer.allocate(1 + 2 * Short.BYTES + key.length + length).put(USER_PROPERTY).putShort((short) key.length).put(key).putShort((short) length).put(text, 0, length).array();
-}
+    /** Truncates between characters: a {@code $queue/} filter grows when it is spelled out. */
+    private static byte[] userProperty(String name, String value) {
+        byte[] key = name.getBytes(UTF_8);
+        byte[] text = value.getBytes(UTF_8);
+        int length = Math.min(text.length, 0xFFFF);
+        while (length < text.length && (text[length] & 0xC0) == 0x80) {
+            length--;
+        }
+        return ByteBuffer.allocate(1 + 2 * Short.BYTES + key.length + length)
+                .put(USER_PROPERTY)
+                .putShort((short) key.length)
+                .put(key)
+                .putShort((short) length)
+                .put(text, 0, length)
+                .array();
+    }
 }

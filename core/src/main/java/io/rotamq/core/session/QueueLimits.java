@@ -67,7 +67,10 @@ final class QueueLimits {
 
     private boolean exceedsQuota() {
         long held = queue.bytes() + state.inflight.bytes();
-        return queue.bytes() - queue.first().message().size() > guaranteed()
+        // A small queue is not the cause of the pressure, and is spared while memory remains.
+        boolean spared = held <= port.memory().limit() / 16 && !port.memory().isExhausted();
+        return !spared
+                && queue.bytes() - queue.first().message().size() > guaranteed()
                 && held > port.memory().quota(held, session.isOnline());
     }
 

@@ -145,6 +145,12 @@ public final class Dispatcher {
 
     private @Nullable Brake backlog(
             Group group, Regime regime, Message message, @Nullable Keep keep) {
+        BacklogLimits limits = regime.settings().backlog();
+        if (message.qos() == 0 && limits.overflow() == Overflow.REJECT_NEW && group.isFull()) {
+            group.drop(DropReason.BACKLOG_FULL, meter, message.topic());
+            port.drop(keep);
+            return null;
+        }
         if (message.qos() > 0 || (regime.hasLanes() && group.pending(0) == 0)) {
             // It will be acknowledged, or it only passes through the owner.
             memory.charge(Pending.cost(message));
@@ -158,7 +164,7 @@ public final class Dispatcher {
         }
         group.rises(message);
         group.quota.added(message, memory);
-        BacklogLimits limits = regime.settings().backlog();
+
         boolean slows = limits.overflow() == Overflow.SLOW;
         Brake brake = group.brake();
         if (slows && !brake.isSpent() && group.watermarks.isAboveHigh(limits, memory)) {

@@ -38,7 +38,7 @@ final class GroupQuota {
     /** Whether a publish of QoS 1 or 2 must be refused. */
     boolean refuses(MemoryBudget memory) {
         if (!exceeds(Watermarks.HIGH, SMALL, memory)) {
-            return memory.isExhausted() && (!isOnline() || held() > memory.limit() / GUARANTEED);
+            return !memory.hasRoomFor(0) && (!isOnline() || held() > memory.limit() / GUARANTEED);
         }
         return switch (group.settings().backlog().overflow()) {
             case REJECT_NEW -> exceeds(100, SMALL, memory);

@@ -25,13 +25,19 @@ final class Throttle {
     void bound(Group group) {
         while (isOverfull(group)) {
             Line oldest = group.backlog.oldest();
-            if (oldest == null) {
+            if (oldest == null || isProtected(group, oldest)) {
                 break;
             }
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
         }
         evictBeyondQuota(group);
         group.brake().starts(port.now());
+    }
+
+    /** Under {@code reject_new} an acknowledged message stays, even beyond the bounds. */
+    private static boolean isProtected(Group group, Line line) {
+        return group.backlog.regime().settings().backlog().overflow() == Overflow.REJECT_NEW
+                && Objects.requireNonNull(line.peek()).message().qos() > 0;
     }
 
     /** The newest message always stays. */
