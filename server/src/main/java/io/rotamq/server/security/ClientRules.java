@@ -15,9 +15,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the rules mean for one client: placeholders filled in, and only those that concern it. */
-record ClientRules(
-        Identity client, List<PublishRule> publishRules, List<SubscribeRule> subscribeRules) {
+final class ClientRules {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
+private static final int MAX_CACHED_TOPIC_BYTES = 256;
+
+private final Identity client;
+private final List<PublishRule> publishRules = new ArrayList<>();
+private final List<SubscribeRule> subscribeRules = new ArrayList<>();
+
+/** Publishers repeat their topics. A race is benign: any value here is an allowed topic. */
+private @Nullable TopicName lastAllowed;
+
+private ClientRules(Identity client) { this.client = client; }
+
+Identity client() { return client; }
 
     private record PublishRule(TopicFilter filter, Decision decision) {}
 
@@ -41,7 +52,7 @@ record ClientRules(
     }
 
     static ClientRules of(List<AclRule> all, Identity client) {
-        ClientRules rules = new ClientRules(client, new ArrayList<>(), new ArrayList<>());
+        ClientRules rules = new ClientRules(client);
         for (int i = 0; i < all.size(); i++) {
             AclRule rule = all.get(i);
             if (isFor(rule.user(), client.username()) && rule.client().matches(client.clientId())) {
@@ -73,6 +84,13 @@ record ClientRules(
     }
 
     Decision publish(TopicName topic) {
+if (topic.equals(lastAllowed)) { return Decision.ALLOWED; }
+Decision decision = firstMatch(topic);
+if (decision instanceof Decision.Allowed && topic.length() <= MAX_CACHED_TOPIC_BYTES) { lastAllowed = topic; }
+return decision;
+}
+
+private Decision firstMatch(TopicName topic) {
         for (int i = 0; i < publishRules.size(); i++) {
             PublishRule rule = publishRules.get(i);
             if (rule.filter().matches(topic)) {
