@@ -82,6 +82,13 @@ class ClientQuirksTest {
     }
 
     @Test
+    void byDefaultAWillWithAControlCharacterIsLoggedToo() {
+        broker.client(ConnectPacket.v5("dying").will(WillMessage.of("will\t", ""))).reset();
+
+        log.awaitLine("control_characters client=\"dying\"");
+    }
+
+    @Test
     void controlCharactersInMessagesCanBeRefused() {
         RawClient subscriber = strict.v5();
         subscriber.subscribe("t/#", 1);

@@ -130,7 +130,8 @@ class RevocationTest {
         RawClient north = subscriber("north/#", 1);
         admin.publish("north/a", "sent", 1);
         admin.publish("north/b", "queued", 1);
-        Received sent = north.delivery(); assertThat(north.publish("north/x", "still allowed", 1).code()).isZero();
+        Received sent = north.delivery();
+        assertThat(north.publish("north/x", "still allowed", 1).code()).isZero();
 
         broker.reload(PUBLIC);
         log.awaitLine("subscription_revoked client=\"w1\" user=\"north\"", "north/#");

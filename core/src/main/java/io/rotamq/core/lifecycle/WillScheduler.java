@@ -5,6 +5,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
@@ -120,10 +121,13 @@ public final class WillScheduler {
                         0,
                         will.messageExpiry(),
                         will.properties());
+        Identity client = Identity.offline(publisher.clientId(), will.username());
+        if (will.topic().hasControlCharacters()) {
+            loop.meter().event(ControlCharacterPolicy.ALLOWED, client, will.topic());
+        }
         loop.meter().count(Counter.WILLS_PUBLISHED);
         PublishResult result = pipeline.publishUnacknowledged(publish, publisher);
         if (result instanceof Refused refused) {
-            Identity client = Identity.offline(publisher.clientId(), will.username());
             loop.meter().drop(refused.dropReason(), 1, client, "will for " + will.topic());
         }
         return result;

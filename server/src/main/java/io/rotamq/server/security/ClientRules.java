@@ -17,18 +17,22 @@ import org.jspecify.annotations.Nullable;
 /** What the rules mean for one client: placeholders filled in, and only those that concern it. */
 final class ClientRules {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
-private static final int MAX_CACHED_TOPIC_BYTES = 256;
+    private static final int MAX_CACHED_TOPIC_BYTES = 256;
 
-private final Identity client;
-private final List<PublishRule> publishRules = new ArrayList<>();
-private final List<SubscribeRule> subscribeRules = new ArrayList<>();
+    private final Identity client;
+    private final List<PublishRule> publishRules = new ArrayList<>();
+    private final List<SubscribeRule> subscribeRules = new ArrayList<>();
 
-/** Publishers repeat their topics. A race is benign: any value here is an allowed topic. */
-private @Nullable TopicName lastAllowed;
+    /** Publishers repeat their topics. A race is benign: any value here is an allowed topic. */
+    private @Nullable TopicName lastAllowed;
 
-private ClientRules(Identity client) { this.client = client; }
+    private ClientRules(Identity client) {
+        this.client = client;
+    }
 
-Identity client() { return client; }
+    Identity client() {
+        return client;
+    }
 
     private record PublishRule(TopicFilter filter, Decision decision) {}
 
@@ -84,13 +88,17 @@ Identity client() { return client; }
     }
 
     Decision publish(TopicName topic) {
-if (topic.equals(lastAllowed)) { return Decision.ALLOWED; }
-Decision decision = firstMatch(topic);
-if (decision instanceof Decision.Allowed && topic.length() <= MAX_CACHED_TOPIC_BYTES) { lastAllowed = topic; }
-return decision;
-}
+        if (topic.equals(lastAllowed)) {
+            return Decision.ALLOWED;
+        }
+        Decision decision = firstMatch(topic);
+        if (decision instanceof Decision.Allowed && topic.length() <= MAX_CACHED_TOPIC_BYTES) {
+            lastAllowed = topic;
+        }
+        return decision;
+    }
 
-private Decision firstMatch(TopicName topic) {
+    private Decision firstMatch(TopicName topic) {
         for (int i = 0; i < publishRules.size(); i++) {
             PublishRule rule = publishRules.get(i);
             if (rule.filter().matches(topic)) {
