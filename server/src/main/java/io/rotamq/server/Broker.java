@@ -354,7 +354,8 @@ public final class Broker implements RunningBroker {
                                     data == null ? Durability.NONE : data,
                                     membership == null ? Membership.ALONE : membership,
                                     publications(configuration),
-                                    streams));
+                                    streams,
+                                    events));
             admin = http;
             bound.add(new Endpoint("admin", configuration.admin().host(), http.port()));
         }

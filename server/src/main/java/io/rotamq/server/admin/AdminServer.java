@@ -8,7 +8,9 @@ import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
+import io.rotamq.core.port.EventLog;
 import io.rotamq.server.config.Listener;
+import io.rotamq.server.logging.RefusedRequestFilter;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.net.BindException;
@@ -45,7 +47,8 @@ public final class AdminServer {
             Durability durability,
             Membership membership,
             Publications publications,
-            @Nullable StreamService streams) {}
+            @Nullable StreamService streams,
+            EventLog events) {}
 
     private AdminServer(WebServer server) {
         this.server = server;
@@ -77,7 +80,7 @@ public final class AdminServer {
                 listener,
                 phase,
                 sources,
-                new Services(sharing, durability, membership, publications, null));
+                new Services(sharing, durability, membership, publications, null, EventLog.NONE));
     }
 
     /** The same, with the API of streams if the services include them. */
@@ -99,6 +102,7 @@ public final class AdminServer {
         Durability durability = services.durability();
         Membership membership = services.membership();
         HttpRouting.Builder routing = HttpRouting.builder();
+        routing.addFilter(new RefusedRequestFilter(services.events()));
         serve(routing, "/health/live", (request, response) -> response.send("live\n"));
         serve(
                 routing,
