@@ -47,7 +47,7 @@ final class Workers {
     void awaitAll(Collection<String> payloads) {
         await(filter)
                 .atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(done).containsAll(payloads));
+                .untilAsserted(() -> assertThat(payloads).allMatch(done::contains));
     }
 
     void stop() throws InterruptedException, ExecutionException {

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ class HeavyScenariosTest {
     }
 
     @Test
+    @Tag("full") // RestartScenariosTest has the rolling restart with small queues
     void aRollingRestartLosesNothingOfLargeQueues() {
         queueAtTheFirstNode();
         for (BrokerNode node : nodes.all()) {

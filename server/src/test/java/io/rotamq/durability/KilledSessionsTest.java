@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class KilledSessionsTest {
     }
 
     @Test
+    @Tag("full") // SharingRestartTest has this ending with a graceful stop
     void aDisconnectWithExpiryZeroEndsIt() throws IOException {
         prepare(3_600);
         restart();
@@ -80,6 +82,7 @@ class KilledSessionsTest {
     }
 
     @Test
+    @Tag("full") // SharingRestartTest has this ending with a graceful stop
     void anOperatorEndsIt() throws IOException {
         prepare(3_600);
         restart();
@@ -105,6 +108,7 @@ class KilledSessionsTest {
     }
 
     @Test
+    @Tag("full") // SharingRestartTest has this ending with a graceful stop
     void itExpiresWhileTheBrokerRuns() throws IOException {
         prepare(2);
         restart();

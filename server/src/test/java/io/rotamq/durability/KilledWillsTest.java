@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // ExpiryRestartTest also cancels a will after a kill
     void whoComesBackInTimeAfterAKillHasNotDied() throws IOException {
         begin();
         long lost = System.nanoTime();
