@@ -109,6 +109,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         snapshotRevision = revision;
         heard = System.nanoTime();
         counters.watchHeard(heard);
+        told(revision); // no event will come for writes that the snapshot contains
         stream = channel.watchStream().watch(this);
         stream.onNext(
                 WatchRequest.newBuilder()
