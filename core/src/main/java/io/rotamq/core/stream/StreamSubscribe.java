@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DeliveryPolicy;
@@ -22,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * on the client's shard, after authorization.
  */
 public final class StreamSubscribe {
-    private final Streams streams;
+    private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
+
+private final Streams streams;
     private final int shard;
     private final String clientId;
     private final List<UserProperty> properties;
@@ -49,8 +53,10 @@ public final class StreamSubscribe {
         this.properties = properties;
     }
 
-    public Admission admit(SubscriptionFilter group, int qos) {
-        try {
+    public Admission admit(SubscriptionFilter group, int qos) { if (streams.catalog().streams().isEmpty()) {
+// Without streams these properties have no meaning, and clients may use them freely.
+if (property("subscription-type") != null) { streams.host().loop(shard).meter().event(NOT_DURABLE, LogSubject.of("client", clientId), "no stream exists for " + group); }
+return new Admission.Ordinary(); } try {
             SubscriptionType asked = askedType();
             Optional<StreamDefinition> stream = streams.catalog().covering(group.filter());
             SubscriptionDefinition existing =
