@@ -72,7 +72,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <error-prone.null-options>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rotamq</error-prone.null-options>
     <!--
-      Off, because the design decides otherwise:
+      Off, for these reasons:
       ArrayRecordComponent     packets are records that own their payload bytes
       AssignmentExpression     reading loops
       FutureReturnValueIgnored Netty's writes report failure through the pipeline

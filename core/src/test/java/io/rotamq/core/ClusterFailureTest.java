@@ -51,7 +51,6 @@ class ClusterFailureTest {
         return world.box("n1").total(Counter.CLUSTER_UNCERTAIN);
     }
 
-    /** C8. */
     @Test
     void deliversAtTheLowerQosWithTheIdentifierOfTheMember() {
         List<ClusterClient> members = new ArrayList<>();

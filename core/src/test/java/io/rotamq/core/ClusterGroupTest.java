@@ -49,7 +49,6 @@ class ClusterGroupTest {
         return turns.toString();
     }
 
-    /** C1. */
     @Test
     void ownMembersComeFirstThenThoseOfOtherNodesByName() {
         String[] ids = {"a/b c", "b", "c", "d".repeat(65_000), "e"};
@@ -70,7 +69,6 @@ class ClusterGroupTest {
         assertThat(turns(1_010, 1_015, a, b, c, d, e)).isEqualTo("EABCD");
     }
 
-    /** C2. */
     @Test
     void aMessageCrossesOnceAndNobodyAsksTheRegistry() {
         ClusterClient d = member("n2", 1, "d");
@@ -90,7 +88,6 @@ class ClusterGroupTest {
         assertThat(world.box("n1").total(Counter.CLUSTER_DIRECTED)).isEqualTo(1_000);
     }
 
-    /** C3. */
     @Test
     void plainSubscribersGetEachMessageOnceBesideTheGroups() {
         ClusterClient b = member("n2", 1, "b");
@@ -117,7 +114,6 @@ class ClusterGroupTest {
         return all;
     }
 
-    /** C4. */
     @Test
     void membersShareAlikeWhereverItIsPublished() {
         List<ClusterClient> members = new ArrayList<>();
@@ -146,7 +142,6 @@ class ClusterGroupTest {
         }
     }
 
-    /** C7, A9. */
     @Test
     void aStuckMemberOfAnotherNodeHoldsItsWindowAndNoMore() {
         ClusterClient a = member("n1", 0, "a");

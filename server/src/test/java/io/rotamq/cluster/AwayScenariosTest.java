@@ -54,8 +54,7 @@ class AwayScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "C7: who is away gets nothing, who is stuck what fits its window, QoS 0 everything")
+    @DisplayName("who is away gets nothing, who is stuck what fits its window, QoS 0 everything")
     void passesOverWhoCannotTake() {
         Consumer present = crew.member(nodes.n1, "g");
         String away = Fresh.id();
@@ -76,7 +75,7 @@ class AwayScenariosTest {
     }
 
     @Test
-    @DisplayName("C7: what a stuck member elsewhere could not take waits for whoever can")
+    @DisplayName("what a stuck member elsewhere could not take waits for whoever can")
     void keepsWhatNobodyCanTake() {
         Consumer stuck = stuck(nodes.n2, "g");
         nodes.n1.awaitMembers("g", crew.topic, 1);
@@ -89,7 +88,7 @@ class AwayScenariosTest {
 
     @Test
     @Tag("C10")
-    @DisplayName("C7: a stuck member elsewhere slows nobody down")
+    @DisplayName("a stuck member elsewhere slows nobody down")
     void isNotSlowedByWhoIsStuck() {
         Consumer present = crew.member(nodes.n3, "g");
         Consumer stuck = crew.member(nodes.n2, "g");
@@ -103,8 +102,7 @@ class AwayScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "C7: with keep the share of a member that is away waits at its node, and no longer")
+    @DisplayName("with keep the share of a member that is away waits at its node, and no longer")
     void keepsTheShareOfAMemberElsewhere() {
         String share = "keep" + crew.topic;
         nodes.all().forEach(n -> n.admin().rule(share, "*", "\"offline-members\":\"keep\""));

@@ -66,7 +66,7 @@ class ChurnScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C5: members join, unsubscribe and disconnect under load: nothing lost or doubled")
+    @DisplayName("members join, unsubscribe and disconnect under load: nothing lost or doubled")
     void losesAndDoublesNothingWhileMembersComeAndGo() {
         for (int i = 0; i < SECONDS + 6; i++) {
             join();

@@ -72,8 +72,7 @@ class KeyScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A19: each key keeps its order while members and the node with the lanes come and go")
+    @DisplayName("each key keeps its order while members and the node with the lanes come and go")
     void keepsTheOrderOfEachKey() {
         KeyWorker first = worker(nodes.n1);
         KeyWorker second = worker(nodes.n2);

@@ -101,7 +101,7 @@ class LossScenariosTest {
     @Tag("C118")
     @Tag("C127")
     @DisplayName(
-            "C6: a killed node: publishers elsewhere see only success, its members are passed over")
+            "a killed node: publishers elsewhere see only success, its members are passed over")
     void goesOnWithoutAKilledNode() {
         List<BrokerNode> places = List.of(nodes.n1, nodes.n1, nodes.n2, nodes.n2);
         List<Consumer> present = places.stream().map(node -> crew.member(node, "g")).toList();
@@ -144,7 +144,7 @@ class LossScenariosTest {
 
     @Test
     @Tag("C125")
-    @DisplayName("C6: clients of a killed node are served elsewhere within two seconds")
+    @DisplayName("clients of a killed node are served elsewhere within two seconds")
     void servesTheClientsOfAKilledNode() {
         List<ConnectPacket> connects = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -181,7 +181,7 @@ class LossScenariosTest {
 
     @Test
     @Tag("C119")
-    @DisplayName("C9c: what was acknowledged is there when the killed node is back")
+    @DisplayName("what was acknowledged is there when the killed node is back")
     void keepsWhatWasAcknowledgedOnTheDiskOfItsNode() {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient client = nodes.n3.client(connect);
@@ -233,7 +233,7 @@ class LossScenariosTest {
     }
 
     @Test
-    @DisplayName("C11: the will of a client whose node is killed fires once in the cluster")
+    @DisplayName("the will of a client whose node is killed fires once in the cluster")
     void publishesTheWillOfAClientOfAKilledNode() {
         List<Consumer> watching = List.of(crew.plain(nodes.n1), crew.plain(nodes.n2));
         nodes.n3.client(ConnectPacket.v5(Fresh.id()).will(will("died")));
@@ -248,8 +248,7 @@ class LossScenariosTest {
 
     @Test
     @Tag("C122")
-    @DisplayName(
-            "C10: a client whose node stands still is served elsewhere at once, and only there")
+    @DisplayName("a client whose node stands still is served elsewhere at once, and only there")
     void isServedElsewhereWhileItsNodeStandsStill() {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient old = nodes.n3.client(connect);
@@ -268,7 +267,7 @@ class LossScenariosTest {
 
     @Test
     @Tag("C122")
-    @DisplayName("C10: a node that stood still past its lease gives up what others took meanwhile")
+    @DisplayName("a node that stood still past its lease gives up what others took meanwhile")
     void isFencedWhenItGoesOn() {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient old = nodes.n3.client(connect);

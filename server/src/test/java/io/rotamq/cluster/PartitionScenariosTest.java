@@ -63,8 +63,7 @@ class PartitionScenariosTest {
 
     @Test
     @Tag("C121")
-    @DisplayName(
-            "C10: a node that is cut off serves its own; a client that went over has one owner")
+    @DisplayName("a node that is cut off serves its own; a client that went over has one owner")
     void servesItsOwnAndGivesUpWhoWentOver() {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient ghost = nodes.n1.client(connect);
@@ -113,7 +112,7 @@ class PartitionScenariosTest {
 
     @Test
     @Tag("C121")
-    @DisplayName("C10: under load a group loses nothing when one node is cut off, and then all are")
+    @DisplayName("under load a group loses nothing when one node is cut off, and then all are")
     void losesNothingOfAGroupUnderLoad() {
         List<Consumer> members = nodes.all().stream().map(node -> crew.member(node, "g")).toList();
         nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
@@ -174,7 +173,7 @@ class PartitionScenariosTest {
     @Test
     @Tag("C127")
     @DisplayName(
-            "C10: without etcd what is there goes on, what needs agreement is refused, and later"
+            "without etcd what is there goes on, what needs agreement is refused, and later"
                     + " not")
     void goesOnWithoutEtcd() {
         List<Consumer> members = new ArrayList<>();

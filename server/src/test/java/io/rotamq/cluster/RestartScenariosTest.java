@@ -72,8 +72,7 @@ class RestartScenariosTest {
 
     @Test
     @Tag("C117")
-    @DisplayName(
-            "C12: a rolling restart loses nothing of QoS 1; clients are told to go and come back")
+    @DisplayName("a rolling restart loses nothing of QoS 1; clients are told to go and come back")
     void losesNothingInARollingRestart() {
         String share = "rolling";
         nodes.n1.admin().rule(share, "*", "\"strategy\":\"least_inflight\"");
@@ -111,7 +110,7 @@ class RestartScenariosTest {
     }
 
     @Test
-    @DisplayName("C12: a node that stops leaves neither its backlogs nor its many sessions behind")
+    @DisplayName("a node that stops leaves neither its backlogs nor its many sessions behind")
     void handsOverAllThatWaits() {
         ConnectPacket worker = lasting();
         leaveSubscribed(nodes.n2, worker, "$share/g/" + topic);

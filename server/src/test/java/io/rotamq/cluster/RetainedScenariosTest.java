@@ -61,7 +61,7 @@ class RetainedScenariosTest {
 
     @Test
     @Tag("C126")
-    @DisplayName("C11: a retained message is found on all nodes, the newest, until it is removed")
+    @DisplayName("a retained message is found on all nodes, the newest, until it is removed")
     void knowsTheNewestEverywhere() {
         for (String payload : List.of("a".repeat(100), "b".repeat(5_000), "c".repeat(100))) {
             retain(nodes.n1, payload);
@@ -76,7 +76,7 @@ class RetainedScenariosTest {
 
     @Test
     @Tag("C126")
-    @DisplayName("C11: a node that was away learns what was retained and removed meanwhile")
+    @DisplayName("a node that was away learns what was retained and removed meanwhile")
     void catchesUpAfterItWasAway() {
         String kept = Fresh.topic();
         retain(nodes.n1, "removed while N3 is away");

@@ -88,7 +88,7 @@ class ReturnScenariosTest {
     }
 
     @Test
-    @DisplayName("C11: the will fires once also when the killed node is back before it was missed")
+    @DisplayName("the will fires once also when the killed node is back before it was missed")
     void publishesTheWillOfAClientOfANodeThatIsQuicklyBack() {
         List<Consumer> watching = List.of(crew.plain(nodes.n1), crew.plain(nodes.n2));
         nodes.n3.client(ConnectPacket.v5(Fresh.id()).will(will("died")));
@@ -101,7 +101,7 @@ class ReturnScenariosTest {
 
     @Test
     @Tag("C60")
-    @DisplayName("C11: who comes back elsewhere in time has no will published, nor has its node")
+    @DisplayName("who comes back elsewhere in time has no will published, nor has its node")
     void forgetsADelayedWillOfWhoComesBackElsewhere() {
         Consumer watching = crew.plain(nodes.n1);
         WillMessage delayed = will("delayed").delay(4);

@@ -90,7 +90,7 @@ class SessionScenariosTest {
     }
 
     @Test
-    @DisplayName("C9a: a session moves with all that it has to the node where its client connects")
+    @DisplayName("a session moves with all that it has to the node where its client connects")
     void movesWithAllThatItHas() {
         List<Received> held = leaveSessionAtN1();
         RawClient client = nodes.n2.open();
@@ -117,8 +117,7 @@ class SessionScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "C9b: a clean start elsewhere restores nothing; the group gives its part to others")
+    @DisplayName("a clean start elsewhere restores nothing; the group gives its part to others")
     void endsWithACleanStartElsewhere() {
         leaveSessionAtN1();
         Consumer other = crew.member(nodes.n3, share);
@@ -130,7 +129,7 @@ class SessionScenariosTest {
     }
 
     @Test
-    @DisplayName("A14: who connects elsewhere replaces the connection that there is")
+    @DisplayName("who connects elsewhere replaces the connection that there is")
     void replacesTheConnectionElsewhere() {
         RawClient old = nodes.n1.client(lasting());
         old.subscribe(crew.topic, 1);
@@ -148,7 +147,7 @@ class SessionScenariosTest {
     }
 
     @Test
-    @DisplayName("C9: an exchange of QoS 2 goes on at another node, both ways")
+    @DisplayName("an exchange of QoS 2 goes on at another node, both ways")
     void goesOnWithQos2Elsewhere() {
         RawClient old = nodes.n1.client(lasting());
         PublishPacket packet = PublishPacket.of(crew.topic, "once").qos(2, 11);
@@ -172,7 +171,7 @@ class SessionScenariosTest {
 
     @Test
     @Tag("C71")
-    @DisplayName("C10: of racing connections of one client on three nodes one is left")
+    @DisplayName("of racing connections of one client on three nodes one is left")
     void leavesOneOfRacingConnections() {
         for (int round = 0; round < 3; round++) {
             List<RawClient> racing =

@@ -69,7 +69,7 @@ class SpreadScenariosTest {
     }
 
     @Test
-    @DisplayName("C1: own members come first, then those of the others by the name of their node")
+    @DisplayName("own members come first, then those of the others by the name of their node")
     void rotatesOverTheMembersOfAllNodes() {
         int rounds = 2 * PERCENT;
         String topic = crew.topic;
@@ -99,7 +99,7 @@ class SpreadScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C2: a group message crosses once, and publishing asks etcd nothing")
+    @DisplayName("a group message crosses once, and publishing asks etcd nothing")
     void crossesOnceToMembersThatAreAllElsewhere() {
         int count = 100 * PERCENT;
         Consumer one = crew.member(nodes.n2, "g");
@@ -122,7 +122,7 @@ class SpreadScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C2: what is published by WebSocket and by HTTP crosses as any other message")
+    @DisplayName("what is published by WebSocket and by HTTP crosses as any other message")
     void crossesOnceHoweverItIsPublished() {
         int count = 10 * PERCENT;
         Consumer one = crew.member(nodes.n2, "g");
@@ -177,7 +177,7 @@ class SpreadScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C3: plain subscribers and groups on several nodes get what is theirs, once")
+    @DisplayName("plain subscribers and groups on several nodes get what is theirs, once")
     void keepsPlainSubscribersAndGroupsApart() {
         int count = 200 * PERCENT;
         Consumer here = crew.member(nodes.n2, "g");
@@ -195,7 +195,7 @@ class SpreadScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C4: each member has the same share, wherever what is published comes in")
+    @DisplayName("each member has the same share, wherever what is published comes in")
     void weighsMembersAndNotNodes() {
         int unit = 25 * PERCENT;
         Stream.of(nodes.n1, nodes.n1, nodes.n1, nodes.n2, nodes.n3)
@@ -249,7 +249,7 @@ class SpreadScenariosTest {
     }
 
     @Test
-    @DisplayName("C8: each member gets what its subscription asks for, wherever it is")
+    @DisplayName("each member gets what its subscription asks for, wherever it is")
     void deliversByTheSubscriptionOfTheMember() {
         List<Consumer> members = new ArrayList<>();
         List<BrokerNode> places = List.of(nodes.n2, nodes.n1, nodes.n3);
@@ -310,7 +310,7 @@ class SpreadScenariosTest {
 
     @Test
     @Tag("C116")
-    @DisplayName("C5: a member that leaves gets nothing after UNSUBACK, and nothing is lost")
+    @DisplayName("a member that leaves gets nothing after UNSUBACK, and nothing is lost")
     void losesNothingWhileMembersLeaveAndJoin() {
         crew.member(nodes.n1, "g");
         Consumer leaver = crew.member(nodes.n2, "g");

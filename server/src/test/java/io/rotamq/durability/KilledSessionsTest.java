@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scenario A11 with kills: the owner of all messages of a publisher, under {@code keep}, holds five
+ * Redispatch with kills: the owner of all messages of a publisher, under {@code keep}, holds five
  * of QoS 1 and five of QoS 2 unacknowledged, ten more wait for it, and its session ends in each of
  * the ways in which it can. (By hash, for a kill makes {@code sticky} forget.) The other member
  * gets fifteen, the QoS 2 exchanges under way go to nobody, and the session is not there again,

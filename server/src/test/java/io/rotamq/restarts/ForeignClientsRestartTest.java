@@ -96,7 +96,7 @@ class ForeignClientsRestartTest extends Restarted {
                 .toList();
     }
 
-    /** A18 with pools of several kinds of clients. */
+    /** A replaced pool, with several kinds of clients. */
     @Test
     void aNewPoolOfOtherClientsGetsWhatTheOldOneLeftBehind() {
         start(Ending.KILLED);

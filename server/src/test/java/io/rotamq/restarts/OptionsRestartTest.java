@@ -137,11 +137,11 @@ class OptionsRestartTest extends Restarted {
     }
 
     /**
-     * C9 (c) on one node: under way at QoS 1 and 2, plain and of a group that keeps; 100 queued;
+     * A killed node: under way at QoS 1 and 2, plain and of a group that keeps; 100 queued;
      * options; a will.
      */
     @Test
-    @DisplayName("C9 (c): a client whose node was killed finds everything again")
+    @DisplayName("a client whose node was killed finds everything again")
     void aClientWhoseNodeWasKilledFindsEverythingAgain() {
         start(Ending.KILLED, "sharing.offline-members=keep");
         subscriber(lasting("watcher"), "wills/#", 1).leave();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The scenarios A9, A10, A11, A14, A15 and A18 of groups over a restart. */
+/** Offline members, takeover, expiry and replaced pools over a restart. */
 class SharingRestartTest extends Restarted {
     private static final String KEEP = "sharing.offline-members=keep";
     private static final int COUNT = 300;
@@ -29,7 +29,7 @@ class SharingRestartTest extends Restarted {
         return lasting(id, seconds).with(Property.RECEIVE_MAXIMUM, size);
     }
 
-    @ParameterizedTest(name = "A9, skip: {0}")
+    @ParameterizedTest(name = "skip: {0}")
     @EnumSource
     void whoIsThereGetsWhatAnAbsentAndAStuckMemberCannotTake(Ending ending) {
         start(ending);
@@ -70,7 +70,7 @@ class SharingRestartTest extends Restarted {
     }
 
     @Test
-    @DisplayName("A9, keep: the share of who is away waits for it over the restart, then moves")
+    @DisplayName("keep: the share of who is away waits for it over the restart, then moves")
     void theShareOfAnAbsentMemberWaitsForItOverARestart() {
         start(KEEP);
         member(lasting("a"));
@@ -93,7 +93,7 @@ class SharingRestartTest extends Restarted {
                                 .toList());
     }
 
-    @ParameterizedTest(name = "A10: {0}")
+    @ParameterizedTest(name = "{0}")
     @Tag("C26")
     @EnumSource
     void whatNobodyWasThereToTakeGoesToTheFirstWhoReturns(Ending ending) {
@@ -125,7 +125,7 @@ class SharingRestartTest extends Restarted {
         REMOVAL
     }
 
-    @ParameterizedTest(name = "A11: {0}")
+    @ParameterizedTest(name = "{0}")
     @Tag("C16")
     @EnumSource
     void theWorkOfAnOwnerGoesToOthersInOrderWhenItsSessionEnds(End end) {
@@ -185,7 +185,7 @@ class SharingRestartTest extends Restarted {
         }
     }
 
-    @ParameterizedTest(name = "A14: {0}")
+    @ParameterizedTest(name = "{0}")
     @Tag("C18")
     @EnumSource
     void aConnectionThatTakesOverGetsWhatIsNotAcknowledged(Ending ending) {
@@ -206,7 +206,7 @@ class SharingRestartTest extends Restarted {
     }
 
     @Test
-    @DisplayName("A15: the last member's session ends while the broker is down")
+    @DisplayName("the last member's session ends while the broker is down")
     void whatWaitsForAGroupEndsWithTheSessionOfItsLastMember() {
         start();
         member(lasting("a", 1)).leave();
@@ -220,7 +220,7 @@ class SharingRestartTest extends Restarted {
     }
 
     @Test
-    @DisplayName("A15: the last member's session ends after the restart, as if there had been none")
+    @DisplayName("the last member's session ends after the restart, as if there had been none")
     void theExpiryOfTheLastMemberGoesOnOverARestart() {
         start();
         member(lasting("a", 3)).leave();
@@ -232,7 +232,7 @@ class SharingRestartTest extends Restarted {
         nothingMoreAt(member(lasting("later")));
     }
 
-    @ParameterizedTest(name = "A18: {0}")
+    @ParameterizedTest(name = "{0}")
     @EnumSource
     void aNewPoolGetsTheBacklogOfTheOldOne(Ending ending) {
         start(ending);

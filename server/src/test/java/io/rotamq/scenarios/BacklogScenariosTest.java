@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A20: what happens when a backlog reaches its bounds. */
+/** What happens when a backlog reaches its bounds. */
 class BacklogScenariosTest {
     private final String topic = Fresh.topic();
     private final String filter = "$share/g/" + topic;
@@ -50,7 +50,7 @@ class BacklogScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: slow: input follows output, and nothing is lost")
+    @DisplayName("slow: input follows output, and nothing is lost")
     void slowedPublishersKeepPaceWithTheirConsumers() {
         try (TestBroker broker = broker("slow", 800, "30s");
                 RawClient member =
@@ -87,7 +87,7 @@ class BacklogScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: slow: a client that publishes and consumes does not deadlock")
+    @DisplayName("slow: a client that publishes and consumes does not deadlock")
     void aClientThatFeedsItselfDoesNotDeadlock() {
         try (TestBroker broker = broker("slow", 100, "60s");
                 RawClient self =
@@ -116,7 +116,7 @@ class BacklogScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: slow becomes drop_oldest after the bounded time")
+    @DisplayName("slow becomes drop_oldest after the bounded time")
     void slowingEndsAfterTheBoundedTime() {
         try (TestBroker broker = broker("slow", 100, "1s");
                 HiveMq5 publisher = HiveMq5.connect(broker)) {
@@ -134,7 +134,7 @@ class BacklogScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: drop_oldest: the newest stay, the others are counted")
+    @DisplayName("drop_oldest: the newest stay, the others are counted")
     void dropOldestKeepsTheNewest() {
         try (TestBroker broker = broker("drop_oldest", 100, "30s");
                 RawClient publisher = broker.v5()) {
@@ -149,7 +149,7 @@ class BacklogScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: reject_new: MQTT 5 publishers are told 0x97, older ones cannot be")
+    @DisplayName("reject_new: MQTT 5 publishers are told 0x97, older ones cannot be")
     void rejectNewTellsThePublisher() {
         try (TestBroker broker = broker("reject_new", 100, "30s");
                 RawClient publisher = broker.v5();

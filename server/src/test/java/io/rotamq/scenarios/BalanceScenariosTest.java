@@ -40,7 +40,7 @@ class BalanceScenariosTest {
         return members;
     }
 
-    @ParameterizedTest(name = "A3: round_robin: each publisher''s messages rotate, {0} shards")
+    @ParameterizedTest(name = "round_robin: each publisher''s messages rotate, {0} shards")
     @ValueSource(ints = {1, 2})
     void eachPublisherHasACursorOfItsOwn(int shards) {
         try (TestBroker broker = broker("round_robin", shards)) {
@@ -73,7 +73,7 @@ class BalanceScenariosTest {
         return turns;
     }
 
-    @ParameterizedTest(name = "A3: round_robin: ten publishers at once, {0} shards")
+    @ParameterizedTest(name = "round_robin: ten publishers at once, {0} shards")
     @ValueSource(ints = {1, 2})
     void publishersDoNotDisturbEachOthersCursors(int shards) {
         try (TestBroker broker = broker("round_robin", shards)) {

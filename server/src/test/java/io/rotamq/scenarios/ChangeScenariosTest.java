@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A7: settings of groups change while messages flow. */
+/** Settings of groups change while messages flow. */
 class ChangeScenariosTest {
     private static final int SECONDS = Integer.getInteger("scenarios.seconds", 5);
 
@@ -93,7 +93,7 @@ class ChangeScenariosTest {
         return group.takersOf(load.published().subList(from, from + messages));
     }
 
-    @ParameterizedTest(name = "A7: round_robin -> sticky -> hash_topic -> random, {0} shards")
+    @ParameterizedTest(name = "round_robin -> sticky -> hash_topic -> random, {0} shards")
     @ValueSource(ints = {1, 2})
     void theNextMessageObeysAndNothingIsLostOrDoubled(int shards) {
         try (TestBroker broker =
@@ -131,7 +131,7 @@ class ChangeScenariosTest {
         }
     }
 
-    @ParameterizedTest(name = "A7: from every strategy to every other, {0} shards")
+    @ParameterizedTest(name = "from every strategy to every other, {0} shards")
     @ValueSource(ints = {1, 2})
     void everyChangeKeepsEveryMessage(int shards) {
         try (TestBroker broker =
@@ -177,8 +177,7 @@ class ChangeScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A7: a rule for the group wins against another default, also one set while running")
+    @DisplayName("a rule for the group wins against another default, also one set while running")
     void aRuleWinsAgainstTheDefault() {
         try (TestBroker broker = TestBroker.administered("sharing.default-strategy=failover");
                 Admin admin = broker.admin()) {
@@ -209,8 +208,7 @@ class ChangeScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A7: what waits when the strategy changes is neither lost nor doubled, and in order")
+    @DisplayName("what waits when the strategy changes is neither lost nor doubled, and in order")
     void whatWaitsSurvivesEveryChange() {
         try (TestBroker broker =
                         TestBroker.administered(
@@ -238,7 +236,7 @@ class ChangeScenariosTest {
     }
 
     @Test
-    @DisplayName("A7: a strategy without order becomes key_shared: from then on keys are in order")
+    @DisplayName("a strategy without order becomes key_shared: from then on keys are in order")
     void aGroupThatBecomesKeySharedIsInOrderFromThenOn() {
         try (TestBroker broker = TestBroker.administered("sharing.key=topic-level:2");
                 Admin admin = broker.admin()) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A23, exclusive: one session, and a second one is refused; and other bounds of membership. */
+/** Exclusive: one session, and a second one is refused; and other bounds of membership. */
 class ExclusiveScenariosTest {
     private static final int QUOTA_EXCEEDED = 0x97;
 
@@ -51,7 +51,7 @@ class ExclusiveScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: a second member gets 0x97 (3.1.1: 0x80), the first is undisturbed")
+    @DisplayName("a second member gets 0x97 (3.1.1: 0x80), the first is undisturbed")
     void aSecondMemberIsRefusedAndTheFirstUndisturbed() {
         RawClient first = broker.v5();
         first.subscribe(filter, 1);
@@ -77,7 +77,7 @@ class ExclusiveScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: clients of others learn that they are refused")
+    @DisplayName("clients of others learn that they are refused")
     void aForeignClientLearnsThatItIsRefused() {
         RawClient first = broker.v5();
         first.subscribe(filter, 1);
@@ -89,7 +89,7 @@ class ExclusiveScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: what the member held waits for it, and ends with its session")
+    @DisplayName("what the member held waits for it, and ends with its session")
     void whatTheMemberHeldWaitsForItAndEndsWithItsSession() {
         String id = Fresh.id();
         RawClient member = broker.client(ConnectPacket.v5(id).lasting(600));
@@ -110,7 +110,7 @@ class ExclusiveScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: the place is kept while the session of its holder is away")
+    @DisplayName("the place is kept while the session of its holder is away")
     void thePlaceBelongsToTheSessionAlsoWhileItIsAway() {
         String id = Fresh.id();
         RawClient first = broker.client(ConnectPacket.v5(id).lasting(600));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A23, failover: one member at a time, the others stand by. */
+/** Failover: one member at a time, the others stand by. */
 class FailoverScenariosTest {
     @AutoClose
     private static final TestBroker broker = TestBroker.start("sharing.default-strategy=failover");
@@ -58,7 +58,7 @@ class FailoverScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: one active at a time, the next on loss, in order; who returns stands by")
+    @DisplayName("one active at a time, the next on loss, in order; who returns stands by")
     void theNextEldestTakesOverInOrderAndWhoReturnsStandsBy() {
         String idA = Fresh.id();
         RawClient a = member(ConnectPacket.v5(idA).lasting(600));
@@ -89,7 +89,7 @@ class FailoverScenariosTest {
     }
 
     @Test
-    @DisplayName("A23: the stream waits for a slow active member and keeps its order")
+    @DisplayName("the stream waits for a slow active member and keeps its order")
     void standbysGetNothingWhileTheActiveMemberIsFull() {
         RawClient active = member(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, 2));
         RawClient standby = member();

@@ -42,7 +42,7 @@ class GroupsScenariosTest {
             List.of("$share/g/#", "$share/g/+/x", "$share/g//a", "$share/g/$SYS/#");
 
     @Test
-    @DisplayName("A1: each group gets every message once, in turn, whatever else its members do")
+    @DisplayName("each group gets every message once, in turn, whatever else its members do")
     void eachGroupGetsEveryMessageOnceInTurn() {
         String root = Fresh.topic();
         try (ForeignClient a = Kind.HIVEMQ_5.connect(broker);
@@ -85,7 +85,7 @@ class GroupsScenariosTest {
                 .toList();
     }
 
-    @ParameterizedTest(name = "A2: MQTT level {0}")
+    @ParameterizedTest(name = "MQTT level {0}")
     @Tag("C09")
     @ValueSource(ints = {4, 5})
     void refusesBrokenShareFiltersOneByOneAndKeepsNothingOfThem(int level) {
@@ -116,7 +116,7 @@ class GroupsScenariosTest {
 
     @Test
     @Tag("C08")
-    @DisplayName("A2: No Local on a shared subscription ends the connection with 0x82")
+    @DisplayName("No Local on a shared subscription ends the connection with 0x82")
     void noLocalOnASharedSubscriptionIsAProtocolError() {
         try (RawClient client = broker.v5()) {
             client.send(SubscribePacket.id(1).filter("$share/g/t", 1 | SubscribePacket.NO_LOCAL));
@@ -125,7 +125,7 @@ class GroupsScenariosTest {
     }
 
     @Test
-    @DisplayName("A4: one cursor per group, however many publishers there are")
+    @DisplayName("one cursor per group, however many publishers there are")
     void oneCursorPerGroupHoweverManyPublishersThereAre() {
         String topic = Fresh.topic();
         List<ForeignClient> members = new ArrayList<>();
@@ -148,7 +148,7 @@ class GroupsScenariosTest {
     }
 
     @Test
-    @DisplayName("A4: ten publishers at once, two groups of three, independent cursors")
+    @DisplayName("ten publishers at once, two groups of three, independent cursors")
     void groupsHaveIndependentCursorsUnderConcurrentPublishers() {
         String topic = Fresh.topic();
         List<ForeignClient> clients = new ArrayList<>();
@@ -174,7 +174,7 @@ class GroupsScenariosTest {
     }
 
     @Test
-    @DisplayName("A17: a client in two groups on one filter gets two copies, then one")
+    @DisplayName("a client in two groups on one filter gets two copies, then one")
     void aClientInTwoGroupsGetsTwoCopiesUntilItLeavesOne() {
         String topic = Fresh.topic();
         try (RawClient client = broker.v5();

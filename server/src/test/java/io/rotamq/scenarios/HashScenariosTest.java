@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A6: owners by rendezvous hashing. All names are fixed, so the spread is always the same. */
+/** Owners by rendezvous hashing. All names are fixed, so the spread is always the same. */
 class HashScenariosTest {
     private static final int KEYS = 1_000;
     private static final String FILTER = "$share/g/keys/#";
@@ -82,7 +82,7 @@ class HashScenariosTest {
         return before.keySet().stream().filter(k -> before.get(k) != after.get(k)).toList();
     }
 
-    @ParameterizedTest(name = "A6: {0}: one owner for each key, even shares, few keys move")
+    @ParameterizedTest(name = "{0}: one owner for each key, even shares, few keys move")
     @Tag("C11")
     @EnumSource
     void aJoinOrLeaveMovesOnlyTheKeysItMust(Hashed hashed) {

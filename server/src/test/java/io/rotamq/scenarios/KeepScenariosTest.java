@@ -48,7 +48,7 @@ class KeepScenariosTest {
                 .with(Property.RECEIVE_MAXIMUM, 10);
     }
 
-    @ParameterizedTest(name = "A11: {0}")
+    @ParameterizedTest(name = "{0}")
     @Tag("C16")
     @EnumSource
     void theWorkOfASessionThatEndsGoesToOthersInOrder(Ending ending) {
@@ -80,7 +80,7 @@ class KeepScenariosTest {
         broker.awaitDropped(DropReason.QOS2_SESSION_ENDED, dropped + 5);
     }
 
-    @ParameterizedTest(name = "A11: sticky, {0}")
+    @ParameterizedTest(name = "sticky, {0}")
     @EnumSource
     void theWorkOfAnOwnerGoesToOthersInOrderWhenItsSessionEnds(Ending ending) {
         try (TestBroker sticky =

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A19: order per key, whatever becomes of the members. */
+/** Order per key, whatever becomes of the members. */
 class KeySharedScenariosTest {
     private static final int KEYS = 50;
 
@@ -94,7 +94,7 @@ class KeySharedScenariosTest {
         return IntStream.range(0, count).mapToObj(i -> broker.v5()).toList();
     }
 
-    @ParameterizedTest(name = "A19: members that stay, {0} shards, {1} publishers")
+    @ParameterizedTest(name = "members that stay, {0} shards, {1} publishers")
     @CsvSource({"1, 1", "2, 1", "2, 5"})
     void keysAreFinishedInOrderOneByOne(int shards, int publishers) {
         try (TestBroker broker = broker(shards)) {
@@ -114,8 +114,7 @@ class KeySharedScenariosTest {
         }
     }
 
-    @ParameterizedTest(
-            name = "A19: members join, leave, break, are killed, {0} shards, {1} publishers")
+    @ParameterizedTest(name = "members join, leave, break, are killed, {0} shards, {1} publishers")
     @Tag("C133")
     @CsvSource({"1, 1", "2, 1", "2, 5"})
     void keysStayInOrderWhileMembersComeAndGo(int shards, int publishers) {
@@ -142,7 +141,7 @@ class KeySharedScenariosTest {
         }
     }
 
-    @ParameterizedTest(name = "A19: keep: members join, leave, break and return, {0} shards")
+    @ParameterizedTest(name = "keep: members join, leave, break and return, {0} shards")
     @ValueSource(ints = {1, 2})
     void keysStayInOrderWhileMembersThatKeepTheirTurnComeAndGo(int shards) {
         try (TestBroker broker = broker(shards, "sharing.offline-members=keep")) {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A20 for one routing key: what happens when a lane reaches its bound. */
+/** Overflow for one routing key: what happens when a lane reaches its bound. */
 class LaneScenariosTest {
     private final String root = Fresh.topic();
     private final String hot = root + "/hot";
@@ -53,7 +53,7 @@ class LaneScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: reject_new: a full lane refuses its own key alone")
+    @DisplayName("reject_new: a full lane refuses its own key alone")
     void aFullLaneRefusesItsOwnKeyAlone() {
         try (TestBroker broker = broker("reject_new");
                 RawClient publisher = broker.v5()) {
@@ -79,8 +79,7 @@ class LaneScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A20: drop_oldest: the oldest that waits in the lane makes room, what is held stays")
+    @DisplayName("drop_oldest: the oldest that waits in the lane makes room, what is held stays")
     void theOldestOfAFullLaneMakesRoom() {
         try (TestBroker broker = broker("drop_oldest");
                 RawClient publisher = broker.v5()) {
@@ -98,7 +97,7 @@ class LaneScenariosTest {
     }
 
     @Test
-    @DisplayName("A20: slow: the publisher of a hot key is slowed, that of another is not")
+    @DisplayName("slow: the publisher of a hot key is slowed, that of another is not")
     void thePublisherOfAHotKeyIsSlowedAndNothingIsLost() {
         try (TestBroker broker =
                         TestBroker.start(

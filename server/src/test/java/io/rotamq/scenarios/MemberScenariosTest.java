@@ -47,7 +47,7 @@ class MemberScenariosTest {
 
     @Test
     @Tag("C19")
-    @DisplayName("A13: PUBACK 0x87 discards the message for the whole group")
+    @DisplayName("PUBACK 0x87 discards the message for the whole group")
     void aRefusedQos1MessageIsDiscardedForTheGroup() {
         RawClient a = member(window(1));
         publisher.publish(topic, "refused", 1);
@@ -63,7 +63,7 @@ class MemberScenariosTest {
 
     @Test
     @Tag("C19")
-    @DisplayName("A13: PUBREC 0x83 discards the message for the whole group and frees the window")
+    @DisplayName("PUBREC 0x83 discards the message for the whole group and frees the window")
     void aRefusedQos2MessageIsDiscardedForTheGroup() {
         RawClient a = member(window(1));
         publisher.publish(topic, "refused", 2);
@@ -79,7 +79,7 @@ class MemberScenariosTest {
     }
 
     @Test
-    @DisplayName("A16: what is too large for one member goes to another, or is counted")
+    @DisplayName("what is too large for one member goes to another, or is counted")
     void whatIsTooLargeForOneMemberGoesToAnother() {
         RawClient small =
                 member(ConnectPacket.v5(Fresh.id()).with(Property.MAXIMUM_PACKET_SIZE, 200));
@@ -99,7 +99,7 @@ class MemberScenariosTest {
     }
 
     @Test
-    @DisplayName("A22: who unsubscribes finishes what it was sent; what waits goes to others")
+    @DisplayName("who unsubscribes finishes what it was sent; what waits goes to others")
     void whoUnsubscribesFinishesWhatItWasSent() {
         RawClient a = member(window(5));
         RawClient b = member(window(5));
@@ -120,7 +120,7 @@ class MemberScenariosTest {
     }
 
     @Test
-    @DisplayName("A22: the session of who unsubscribed ends with messages sent and unacknowledged")
+    @DisplayName("the session of who unsubscribed ends with messages sent and unacknowledged")
     void aSentMessageStaysWithTheLeaverUntilItsSessionEnds() {
         RawClient a = member(window(5));
         publisher.publish(topic, "sent", 1);

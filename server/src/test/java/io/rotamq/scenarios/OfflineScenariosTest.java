@@ -54,7 +54,7 @@ class OfflineScenariosTest {
 
     @Test
     @Tag("C26")
-    @DisplayName("A10: everybody is away: the group holds the messages for who comes first")
+    @DisplayName("everybody is away: the group holds the messages for who comes first")
     void holdsMessagesOnceWhileEverybodyIsAway() {
         String idA = Fresh.id();
         String idB = Fresh.id();
@@ -79,7 +79,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A12: a QoS 2 delivery waits for its client: before PUBREC it is sent again")
+    @DisplayName("a QoS 2 delivery waits for its client: before PUBREC it is sent again")
     void resumesQos2ThatWasNotReceived() {
         String idA = Fresh.id();
         RawClient a = member(lasting(idA, 60));
@@ -96,7 +96,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A12: a QoS 2 delivery waits for its client: after PUBREC it goes on with PUBREL")
+    @DisplayName("a QoS 2 delivery waits for its client: after PUBREC it goes on with PUBREL")
     void resumesQos2ThatWasReceived() {
         String idA = Fresh.id();
         RawClient a = member(lasting(idA, 60));
@@ -115,7 +115,7 @@ class OfflineScenariosTest {
 
     @Test
     @Tag("C18")
-    @DisplayName("A14: takeover: the new connection inherits, nobody else gets anything")
+    @DisplayName("takeover: the new connection inherits, nobody else gets anything")
     void takeoverInheritsWhatWasNotAcknowledged() {
         String idA = Fresh.id();
         RawClient a = member(lasting(idA, 60));
@@ -133,7 +133,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A15: the last member's session ends: what waited is dropped and counted")
+    @DisplayName("the last member's session ends: what waited is dropped and counted")
     void dropsAndCountsTheBacklogOfAGroupThatEnds() {
         member(lasting(Fresh.id(), 1)).leave();
         long dropped = broker.dropped(DropReason.GROUP_ENDED);
@@ -145,7 +145,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A18: a pool is replaced: new members get the backlog without waiting for expiry")
+    @DisplayName("a pool is replaced: new members get the backlog without waiting for expiry")
     void aNewPoolGetsTheBacklogOfTheOldOne() {
         RawClient old1 = member(lasting(Fresh.id(), 3_600));
         RawClient old2 = member(lasting(Fresh.id(), 3_600));
@@ -163,7 +163,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A21: nobody else can take them: the same client gets its deliveries again")
+    @DisplayName("nobody else can take them: the same client gets its deliveries again")
     void resendsToTheSameClientWhatNobodyElseTook() {
         String idA = Fresh.id();
         RawClient a = member(lasting(idA, 60));
@@ -181,7 +181,7 @@ class OfflineScenariosTest {
     }
 
     @Test
-    @DisplayName("A21: another member took them: not sent again, a late PUBACK is ignored")
+    @DisplayName("another member took them: not sent again, a late PUBACK is ignored")
     void doesNotResendWhatAnotherMemberTook() {
         String idA = Fresh.id();
         RawClient a = member(lasting(idA, 60).with(Property.RECEIVE_MAXIMUM, 10));

@@ -28,7 +28,7 @@ class SlowMemberScenariosTest {
 
     @Test
     @Tag("C10")
-    @DisplayName("A8: a member that never acknowledges holds its window and no more")
+    @DisplayName("a member that never acknowledges holds its window and no more")
     void aMemberThatNeverAcknowledgesHoldsItsWindowAndNoMore() {
         String topic = Fresh.topic();
         try (TestBroker broker = TestBroker.start();
@@ -58,7 +58,7 @@ class SlowMemberScenariosTest {
     }
 
     @Test
-    @DisplayName("A9: skip: who is away or full gets nothing, and nothing is lost")
+    @DisplayName("skip: who is away or full gets nothing, and nothing is lost")
     void skipsMembersThatAreAwayOrFull() {
         Setup setup = new Setup("sharing.offline-members=skip");
         try (TestBroker broker = setup.broker;
@@ -90,7 +90,7 @@ class SlowMemberScenariosTest {
     }
 
     @Test
-    @DisplayName("A9: keep: the share of who is away waits, and moves when its session ends")
+    @DisplayName("keep: the share of who is away waits, and moves when its session ends")
     void keepsTheShareOfAMemberThatIsAway() {
         Setup setup =
                 new Setup("sharing.offline-members=keep", "session.max-queued-messages=10000");

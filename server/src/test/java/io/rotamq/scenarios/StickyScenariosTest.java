@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A5: each publisher keeps its member. */
+/** Each publisher keeps its member. */
 class StickyScenariosTest {
     private static final int MEMBERS = 4;
 
@@ -53,8 +53,7 @@ class StickyScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A5: a publisher keeps its member while that stays, then gets another and keeps it")
+    @DisplayName("a publisher keeps its member while that stays, then gets another and keeps it")
     void aPublisherKeepsItsMemberWhileThatStays() {
         try (TestBroker broker = broker("random")) {
             List<RawClient> members = members(broker);
@@ -85,8 +84,7 @@ class StickyScenariosTest {
         }
     }
 
-    @ParameterizedTest(
-            name = "A5: first pick {0}: publishers are spread, and each keeps its member")
+    @ParameterizedTest(name = "first pick {0}: publishers are spread, and each keeps its member")
     @ValueSource(strings = {"random", "local", "hash_clientid", "hash_topic"})
     void everyFirstPickSpreadsPublishersAndKeepsThem(String pick) {
         try (TestBroker broker = broker(pick)) {
@@ -106,7 +104,7 @@ class StickyScenariosTest {
     }
 
     @Test
-    @DisplayName("A5: first pick hash_clientid: the same client gets the same member again")
+    @DisplayName("first pick hash_clientid: the same client gets the same member again")
     void aClientIdIsHashedToTheSameMemberAgain() {
         try (TestBroker broker = broker("hash_clientid")) {
             Pool pool = Pool.of(members(broker));
@@ -124,8 +122,7 @@ class StickyScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "A5: first pick hash_topic: whoever begins with a topic gets the member of that topic")
+    @DisplayName("first pick hash_topic: whoever begins with a topic gets the member of that topic")
     void aFirstTopicIsHashedToTheSameMemberAgain() {
         try (TestBroker broker = broker("hash_topic")) {
             Pool pool = Pool.of(members(broker));
@@ -143,7 +140,7 @@ class StickyScenariosTest {
     }
 
     @Test
-    @DisplayName("A5: many publishers at once, each in order at one member")
+    @DisplayName("many publishers at once, each in order at one member")
     void manyPublishersAtOnceKeepTheirOrderAtOneMember() {
         try (TestBroker broker = broker("random")) {
             List<HiveMq5> members = new ArrayList<>();

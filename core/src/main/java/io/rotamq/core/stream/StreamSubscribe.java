@@ -1,8 +1,8 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamSubscribe {
     private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
 
-private final Streams streams;
+    private final Streams streams;
     private final int shard;
     private final String clientId;
     private final List<UserProperty> properties;
@@ -53,10 +53,21 @@ private final Streams streams;
         this.properties = properties;
     }
 
-    public Admission admit(SubscriptionFilter group, int qos) { if (streams.catalog().streams().isEmpty()) {
-// Without streams these properties have no meaning, and clients may use them freely.
-if (property("subscription-type") != null) { streams.host().loop(shard).meter().event(NOT_DURABLE, LogSubject.of("client", clientId), "no stream exists for " + group); }
-return new Admission.Ordinary(); } try {
+    public Admission admit(SubscriptionFilter group, int qos) {
+        if (streams.catalog().streams().isEmpty()) {
+            // Without streams these properties have no meaning, and clients may use them freely.
+            if (property("subscription-type") != null) {
+                streams.host()
+                        .loop(shard)
+                        .meter()
+                        .event(
+                                NOT_DURABLE,
+                                LogSubject.of("client", clientId),
+                                "no stream exists for " + group);
+            }
+            return new Admission.Ordinary();
+        }
+        try {
             SubscriptionType asked = askedType();
             Optional<StreamDefinition> stream = streams.catalog().covering(group.filter());
             SubscriptionDefinition existing =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** C11: the last message of a topic is the same on all nodes, whatever happens to them. */
+/** The last message of a topic is the same on all nodes, whatever happens to them. */
 class ClusterRetainedTest {
     private static final String SMALL = "s".repeat(100);
     private static final String LARGE = "l".repeat(5_000);

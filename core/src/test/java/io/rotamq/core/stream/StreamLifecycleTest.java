@@ -216,7 +216,11 @@ class StreamLifecycleTest {
         assertThat(a.granted()).isEqualTo(ReasonCode.GRANTED_QOS_1);
     }
 
-@Test void aBrokerWithoutStreamsGrantsWhateverTheUserPropertiesSay() { StreamClient a = world.connect("a", 1, 0); a.subscribe(StreamWorld.GROUP, 2, "subscription-type", "premium", "start", "soon");
+    @Test
+    void aBrokerWithoutStreamsGrantsWhateverTheUserPropertiesSay() {
+        StreamClient a = world.connect("a", 1, 0);
+        a.subscribe(StreamWorld.GROUP, 2, "subscription-type", "premium", "start", "soon");
 
-assertThat(a.granted()).isEqualTo(ReasonCode.GRANTED_QOS_2); }
+        assertThat(a.granted()).isEqualTo(ReasonCode.GRANTED_QOS_2);
+    }
 }
