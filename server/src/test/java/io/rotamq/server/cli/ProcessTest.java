@@ -79,6 +79,7 @@ class ProcessTest {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.add("--enable-native-access=ALL-UNNAMED"); // as the launcher does
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add(FakeBrokerProcess.class.getName());
         command.addAll(List.of(arguments));
