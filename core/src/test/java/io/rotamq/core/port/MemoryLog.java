@@ -184,4 +184,7 @@ public final class MemoryLog implements Log {
         Failure broken = failure;
         answer.refused(broken == null ? new Refusal.Fenced(owner) : new Refusal.Failed(broken));
     }
+
+    /** Undoes {@link #fail}. */
+    public void recover() { failure = null; }
 }

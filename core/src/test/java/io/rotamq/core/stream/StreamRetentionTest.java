@@ -115,4 +115,24 @@ class StreamRetentionTest {
                 .containsExactly("k:2 54");
         assertThat(world.node.dropped(DropReason.EXPIRED)).isEqualTo(2);
     }
+
+    @Test
+    void refusedMessagesDoNotCountTowardsTheByteLimit() {
+        declare(SubscriptionType.SHARED, new Retention(0, 20_000, 0, false));
+        world.publish(10, "k");
+        StreamClient publisher = world.connect("p", 1, 0);
+        world.logs.values().forEach(log -> log.fail("full"));
+        for (int i = 0; i < 30; i++) {
+            publisher.publish("orders/k", "x".repeat(1_000), 0, -1);
+            world.run(0);
+            world.run(1);
+        }
+        world.settle();
+        world.logs.values().forEach(log -> log.recover());
+        world.publish(1, "k");
+        world.pass(3_000);
+
+        assertThat(world.node.dropped(DropReason.STORAGE)).isEqualTo(30);
+        assertThat(world.worker("a").seen).hasSize(11);
+    }
 }

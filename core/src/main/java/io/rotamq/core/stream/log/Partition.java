@@ -39,6 +39,10 @@ public final class Partition {
     private long nextPosition;
     private long endPosition;
     private long evictedBefore;
+    private int pendingAppends;
+
+    /** An append failed, so {@link #nextPosition} is wrong until the pending ones have ended. */
+    private boolean positionUnknown;
 
     private enum State {
         OPENING,
@@ -148,7 +152,7 @@ public final class Partition {
     }
 
     private void flush() {
-        if (batch.isEmpty() || state == State.OPENING) {
+        if (batch.isEmpty() || state == State.OPENING || positionUnknown) {
             return;
         }
         List<byte[]> records = batch;
@@ -171,6 +175,7 @@ public final class Partition {
             nextPosition += record.length;
         }
         long position = nextPosition;
+        pendingAppends++;
         log.append(
                 records,
                 Callback.of(
@@ -180,8 +185,22 @@ public final class Partition {
                             cache(first, records);
                             listeners.forEach(each -> each.appended(true));
                             listener.committed(records.size());
+                            appendEnded();
                         },
-                        failed));
+                        problem -> {
+                            positionUnknown = true;
+                            failed.accept(problem);
+                            appendEnded();
+                        }));
+    }
+
+    /** Refused bytes must not count as stored, or retention would remove messages to make room. */
+    private void appendEnded() {
+        if (--pendingAppends == 0 && positionUnknown) {
+            positionUnknown = false;
+            nextPosition = endPosition;
+            flush();
+        }
     }
 
     /** The record if it is in memory; otherwise {@link #fetch} it. */
