@@ -145,4 +145,22 @@ class SubscriptionTypesTest {
                 .map(each -> each.seen.stream().map(Seen::partition).distinct().count())
                 .toList();
     }
+
+    @Test
+    void aSharedRetryDoesNotWaitForAHungConsumer() {
+        world.declare(SubscriptionType.SHARED, 1);
+        world.consumer("hung", 1);
+        world.publish(1, "k");
+        StreamClient healthy = world.consumer("a", 32);
+        healthy.work(seen -> seen.key().equals("poison") ? StreamClient.Answer.NONE : StreamClient.Answer.ACK);
+        world.pass(6_000);
+        world.publish(1, "poison");
+        world.pass(6_000);
+        world.publish(10, "k");
+        assertThat(healthy.payloads()).contains("k:10");
+
+        world.pass(30_000);
+        assertThat(world.deadLetters()).hasSize(1);
+        assertThat(world.status().lag()).isZero();
+    }
 }

@@ -94,6 +94,7 @@ final class InFlight {
         ConsumerState consumer = delivery.consumer;
         context.count(SubscriptionCounter.TIMED_OUT);
         consumer.silent |= consumer.answers == delivery.answersBefore;
+        context.wake.run(); // A retry may have been waiting for this consumer.
         if (!consumer.silent || context.definition().type() == SubscriptionType.SHARED) {
             fail(delivery, FailureReason.ACK_TIMEOUT, false);
             return;

@@ -89,8 +89,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     /**
-     * A retry goes to another consumer if one has credit, and never to a silent one while there are
-     * others.
+     * A retry goes to another consumer if one has credit, and never to a silent one while some
+     * consumer is not silent.
      */
     private @Nullable ConsumerState claimAny(@Nullable ConsumerState previous) {
         Consumers consumers = context.consumers;
@@ -120,7 +120,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private boolean isExcluded(ConsumerState previous) {
-        return previous.silent && context.consumers.all().size() > 1;
+        return previous.silent && context.consumers.all().stream().anyMatch(each -> !each.silent);
     }
 
     private boolean canSend(@Nullable ConsumerState previous) {
