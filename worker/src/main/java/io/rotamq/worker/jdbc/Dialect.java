@@ -1,5 +1,6 @@
 package io.rotamq.worker.jdbc;
 
+import java.sql.Connection;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
 import java.sql.SQLException;
@@ -20,4 +21,12 @@ interface Dialect {
 
     /** Whether the error comes from an outage or contention, so that a retry can succeed. */
     boolean isTransient(SQLException failure);
+
+    /**
+     * Whether the database has ended the transaction by itself and would commit further statements
+     * one by one. If so, this begins another, for the caller to roll back.
+     */
+    default boolean restartIfRolledBack(Connection connection) throws SQLException {
+        return false;
+    }
 }

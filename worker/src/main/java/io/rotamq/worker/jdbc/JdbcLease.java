@@ -31,7 +31,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
             rows.put(row.checkpoint().key(), row);
             token = Math.max(token, row.newToken());
         }
-        transaction = new JdbcTransaction(sql.connection(), token);
+        transaction = new JdbcTransaction(sql.connection(), dialect, token);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     @Override
     public void park(Event event) {
         Message message = event.message();
-        sql.update(
+        update(
                 "INSERT INTO {p}parked VALUES (?, ?, ?, ?, ?, ?)",
                 event.device(),
                 event.generation(),
@@ -91,7 +91,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     @Override
     public int unparkBelow(DeviceKey key, long sequence) {
         // The lower bound skips the index entries of rows deleted earlier.
-        return sql.update(
+        return update(
                 "DELETE" + PARKED + " AND sequence >= ? AND sequence < ?",
                 key.device(),
                 key.generation(),
@@ -101,7 +101,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
 
     @Override
     public void deadLetter(Message message, String reason) {
-        sql.update(
+        update(
                 "INSERT INTO {p}dead_letter (reason, topic, payload, properties) VALUES (?, ?, ?,"
                         + " ?)",
                 reason,
@@ -147,5 +147,14 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     public void close() {
         transaction.end();
         connections.release(sql);
+    }
+
+    private int update(String statement, Object... parameters) {
+        try {
+            transaction.checkIntact();
+        } catch (SQLException e) {
+            throw Sql.failure(e);
+        }
+        return sql.update(statement, parameters);
     }
 }

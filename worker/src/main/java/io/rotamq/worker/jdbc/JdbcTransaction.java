@@ -16,13 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcTransaction implements Transaction {
     private final Connection connection;
+    private final Dialect dialect;
     private final long fencingToken;
     private final List<@Nullable Object[]> batch = new ArrayList<>();
     private String batchSql = "";
-    private @Nullable SQLException batchFailure;
+    private @Nullable SQLException failure;
     private volatile boolean ended;
 
-    JdbcTransaction(Connection connection, long fencingToken) {
+    /** An effect has used the connection, whose errors this class does not see. */
+    private boolean connectionUsed;
+
+    JdbcTransaction(Connection connection, Dialect dialect, long fencingToken) {
+        this.dialect = dialect;
         this.connection = connection;
         this.fencingToken = fencingToken;
     }
@@ -33,6 +38,11 @@ public final class JdbcTransaction implements Transaction {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             Sql.bind(statement, parameters);
             return statement.executeUpdate();
+        } catch (SQLException e) {
+            if (dialect.restartIfRolledBack(connection)) {
+                failure = e;
+            }
+            throw e;
         }
     }
 
@@ -55,9 +65,7 @@ public final class JdbcTransaction implements Transaction {
      */
     void flush() throws SQLException {
         checkActive();
-        if (batchFailure != null) {
-            throw batchFailure;
-        }
+        checkIntact();
         if (batch.isEmpty()) {
             return;
         }
@@ -69,7 +77,7 @@ public final class JdbcTransaction implements Transaction {
             statement.executeBatch();
             batch.clear();
         } catch (SQLException e) {
-            batchFailure = e;
+            failure = e;
             throw e;
         }
     }
@@ -91,6 +99,7 @@ public final class JdbcTransaction implements Transaction {
             return null;
         }
         flush();
+        connectionUsed = true;
         boolean endsTransaction =
                 arguments == null
                         ? name.equals("commit") || name.equals("rollback")
@@ -109,6 +118,16 @@ public final class JdbcTransaction implements Transaction {
     @Override
     public long fencingToken() {
         return fencingToken;
+    }
+
+    /** Throws if earlier writes were lost, even though an effect caught that error. */
+    void checkIntact() throws SQLException {
+        if (failure == null && connectionUsed && dialect.restartIfRolledBack(connection)) {
+            failure = new SQLException("the transaction was rolled back during an effect");
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     void end() {

@@ -1,5 +1,7 @@
 package io.rotamq.worker.jdbc;
 
+import java.sql.Connection;
+import java.sql.Statement;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
 import java.sql.SQLException;
@@ -12,6 +14,8 @@ import java.util.Set;
 final class SqliteDialect implements Dialect {
     /** BUSY, LOCKED, NOMEM, READONLY, IOERR, FULL, CANTOPEN and PROTOCOL. */
     private static final Set<Integer> TRANSIENT_CODES = Set.of(5, 6, 7, 8, 10, 13, 14, 15);
+
+    private static final int SQLITE_ERROR = 1;
 
     private final Duration lockTimeout;
 
@@ -84,5 +88,19 @@ final class SqliteDialect implements Dialect {
     @Override
     public boolean isTransient(SQLException failure) {
         return TRANSIENT_CODES.contains(failure.getErrorCode());
+    }
+
+    /** JDBC cannot ask whether a transaction is open, but BEGIN fails inside one. */
+    @Override
+    public boolean restartIfRolledBack(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            return true;
+        } catch (SQLException e) {
+            if (e.getErrorCode() != SQLITE_ERROR) {
+                throw e;
+            }
+            return false;
+        }
     }
 }
