@@ -27,6 +27,7 @@ final class BrokerSession {
     private final Supplier<Receiver> receivers;
     private volatile Receiver receiver;
     private volatile @Nullable MqttConnection connection;
+    private volatile boolean unreachable;
 
     BrokerSession(SessionSettings settings, Dispatcher<?> dispatcher, Consumer<Throwable> fatal) {
         this.settings = settings;
@@ -53,7 +54,14 @@ final class BrokerSession {
     /** Connects and subscribes, also on a resumed session, whose subscriptions are unknown. */
     void connect() throws IOException {
         receiver = receivers.get();
-        MqttConnection opened = settings.connector().connect(settings.options(), receiver);
+        MqttConnection opened;
+        try {
+            opened = settings.connector().connect(settings.options(), receiver);
+        } catch (IOException e) {
+            unreachable = true;
+            throw e;
+        }
+        unreachable = false;
         connection = opened;
         if (ledger.connectionGeneration() > 0 && !opened.sessionPresent()) {
             LOG.log(Level.WARNING, "The broker has not kept the session: records may be missing");
@@ -106,6 +114,11 @@ final class BrokerSession {
 
     boolean isConnected() {
         return connection != null && !receiver.ended.isDone();
+    }
+
+    /** Whether the worker's own full window, and not the broker, keeps messages from arriving. */
+    boolean isBlockedByWindow() {
+        return !unreachable && window.availablePermits() == 0;
     }
 
     int unacknowledged() {

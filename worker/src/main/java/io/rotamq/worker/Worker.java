@@ -68,9 +68,19 @@ public final class Worker implements AutoCloseable {
 
     private void sweep() {
         if (!session.isConnected()) {
-            gate.restartGapTimers();
+            restartGapTimers();
         }
         dispatcher.sweep();
+    }
+
+    /**
+     * A window full of deferred records can stop the client from reading, which ends each
+     * connection. Only the gap timeout frees that window, so those reconnects must not postpone it.
+     */
+    private void restartGapTimers() {
+        if (!session.isBlockedByWindow()) {
+            gate.restartGapTimers();
+        }
     }
 
     private void control() {
@@ -108,10 +118,11 @@ public final class Worker implements AutoCloseable {
             }
             try {
                 session.connect();
-                gate.restartGapTimers();
+                restartGapTimers();
                 LOG.log(Level.INFO, "Reconnected to the broker");
                 return;
             } catch (IOException e) {
+                restartGapTimers();
                 reason = e.toString();
             }
         }

@@ -4,6 +4,9 @@ import static io.rotamq.worker.testkit.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.time.Instant;
+import io.rotamq.worker.gate.GapProcedure;
 import io.rotamq.worker.client.Connector;
 import io.rotamq.worker.client.HiveMqConnector;
 import io.rotamq.worker.client.PahoConnector;
@@ -331,5 +334,36 @@ class AcknowledgementTest {
         var starting = starting(gate());
         assertThat(broker.accept(false, 0x87, true)).contains("billing");
         assertThatThrownBy(starting::join).hasMessageFindingMatch("(?i)not.authorized");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void withAFullWindowOnlyAnOutagePostponesTheGapTimeout(boolean outage, boolean timesOut) throws Exception {
+        AtomicInteger seconds = new AtomicInteger();
+        gates.gapCapacity(1).clock(() -> Instant.ofEpochSecond(seconds.get())).onGap(Duration.ofSeconds(5), GapProcedure.reset());
+        builder.receiveMaximum(1);
+        Gate<Transaction> gate = gate();
+        start(gate, "A2");
+        broker.acks(1);
+        eventually(() -> assertThat(worker.unacknowledged()).isZero());
+        broker.publish(2, false, "A3");
+        eventually(() -> assertThat(worker.unacknowledged()).isOne());
+        seconds.set(4);
+        if (outage) {
+            broker.drop();
+            broker.accept(false, 0x88, true);
+        }
+        for (int i = 0; i < 2; i++) {
+            broker.drop();
+            broker.accept(true, 0, true);
+            broker.subAck(1);
+            broker.assertSilent();
+        }
+        seconds.set(6);
+        gate.sweep();
+        assertThat(store.checkpoint(new DeviceKey("A", 0)).orElseThrow().next() > 1).isEqualTo(timesOut);
+
+        seconds.set(10);
+        eventually(() -> assertThat(applied).containsExactly("A2", "A3"));
     }
 }
