@@ -4,15 +4,13 @@ import static io.rotamq.worker.testkit.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
-import java.time.Instant;
-import io.rotamq.worker.gate.GapProcedure;
 import io.rotamq.worker.client.Connector;
 import io.rotamq.worker.client.HiveMqConnector;
 import io.rotamq.worker.client.PahoConnector;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.gate.Bootstrap;
+import io.rotamq.worker.gate.GapProcedure;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.gate.GateBuilder;
 import io.rotamq.worker.jdbc.JdbcStore;
@@ -26,6 +24,8 @@ import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.worker.testkit.ScriptedBroker;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -338,9 +338,12 @@ class AcknowledgementTest {
 
     @ParameterizedTest
     @CsvSource({"false, true", "true, false"})
-    void withAFullWindowOnlyAnOutagePostponesTheGapTimeout(boolean outage, boolean timesOut) throws Exception {
+    void withAFullWindowOnlyAnOutagePostponesTheGapTimeout(boolean outage, boolean timesOut)
+            throws Exception {
         AtomicInteger seconds = new AtomicInteger();
-        gates.gapCapacity(1).clock(() -> Instant.ofEpochSecond(seconds.get())).onGap(Duration.ofSeconds(5), GapProcedure.reset());
+        gates.gapCapacity(1)
+                .clock(() -> Instant.ofEpochSecond(seconds.get()))
+                .onGap(Duration.ofSeconds(5), GapProcedure.reset());
         builder.receiveMaximum(1);
         Gate<Transaction> gate = gate();
         start(gate, "A2");
@@ -361,7 +364,8 @@ class AcknowledgementTest {
         }
         seconds.set(6);
         gate.sweep();
-        assertThat(store.checkpoint(new DeviceKey("A", 0)).orElseThrow().next() > 1).isEqualTo(timesOut);
+        assertThat(store.checkpoint(new DeviceKey("A", 0)).orElseThrow().next() > 1)
+                .isEqualTo(timesOut);
 
         seconds.set(10);
         eventually(() -> assertThat(applied).containsExactly("A2", "A3"));

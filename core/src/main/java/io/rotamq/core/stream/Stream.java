@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,11 @@ public final class Stream {
     private static final long RETENTION_MILLIS = 1_000;
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
+    /** The mailbox's limit on entries is enough to bound smaller records. */
+    private static final int MIN_COUNTED_BYTES = 256;
+
     private final StreamHost host;
+    private final AtomicLong postedBytes;
     private final int shard;
     private final EventLoop loop;
     private final RoutingKeys keys;
@@ -56,7 +61,14 @@ public final class Stream {
     private long nextRetention;
     private boolean stopped;
 
-    Stream(StreamDefinition definition, Logs logs, StreamHost host, int shard, RecordCache cache) {
+    Stream(
+            StreamDefinition definition,
+            Logs logs,
+            StreamHost host,
+            int shard,
+            RecordCache cache,
+            AtomicLong postedBytes) {
+        this.postedBytes = postedBytes;
         this.definition = definition;
         this.host = host;
         this.shard = shard;
@@ -96,7 +108,16 @@ public final class Stream {
                 listener == null
                         ? null
                         : stored -> host.loop(from).execute(() -> listener.appended(stored));
-        loop.execute(() -> partition.append(record, back));
+        if (record.length < MIN_COUNTED_BYTES) {
+            loop.execute(() -> partition.append(record, back));
+            return;
+        }
+        postedBytes.addAndGet(record.length);
+        loop.execute(
+                () -> {
+                    postedBytes.addAndGet(-record.length);
+                    partition.append(record, back);
+                });
     }
 
     int shard() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +32,16 @@ import org.jspecify.annotations.Nullable;
  * that is refused at once throws; otherwise its callback is called, on some other thread.
  */
 public final class Streams {
+    private static final long MAX_POSTED_BYTES = 4 << 20;
+
     private final StreamHost host;
     private final long seed;
     private final Map<Long, Stream> running = new LinkedHashMap<>();
     private final List<RecordCache> caches = new ArrayList<>();
+
+    /** By shard, the bytes of the records in its mailbox; filled before {@link #index} is set. */
+    private final List<AtomicLong> postedBytes = new ArrayList<>();
+
     private @Nullable Storage storage;
     private volatile @Nullable String disabled = "streams need storage.enabled: true";
     private volatile Catalog catalog = new Catalog(List.of());
@@ -85,6 +92,7 @@ public final class Streams {
         disabled = null;
         for (int i = 0; i < host.shards(); i++) {
             caches.add(new RecordCache(cacheBytes / host.shards()));
+            postedBytes.add(new AtomicLong());
         }
         List<StreamDefinition> live = new ArrayList<>();
         List<Step> steps = new ArrayList<>();
@@ -110,6 +118,11 @@ public final class Streams {
         }
         install(new Catalog(live));
         Callback.all(steps, Step::start, then.after(_ -> then.done(catalog)));
+    }
+
+    /** Whether other shards should stop reading until this one has taken their records. */
+    public boolean isCongested(int shard) {
+        return index != null && postedBytes.get(shard).get() > MAX_POSTED_BYTES;
     }
 
     public Catalog catalog() {
@@ -287,7 +300,13 @@ public final class Streams {
 
     private Stream create(StreamDefinition definition) {
         int shard = nextShard++ % host.shards();
-        return new Stream(definition, storage().logs(), host, shard, caches.get(shard));
+        return new Stream(
+                definition,
+                storage().logs(),
+                host,
+                shard,
+                caches.get(shard),
+                postedBytes.get(shard));
     }
 
     private void purge(Stream stream, StreamDefinition definition, Callback<List<Long>> then) {

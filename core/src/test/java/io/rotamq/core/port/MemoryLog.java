@@ -186,5 +186,7 @@ public final class MemoryLog implements Log {
     }
 
     /** Undoes {@link #fail}. */
-    public void recover() { failure = null; }
+    public void recover() {
+        failure = null;
+    }
 }

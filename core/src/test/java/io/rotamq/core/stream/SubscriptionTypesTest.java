@@ -152,7 +152,11 @@ class SubscriptionTypesTest {
         world.consumer("hung", 1);
         world.publish(1, "k");
         StreamClient healthy = world.consumer("a", 32);
-        healthy.work(seen -> seen.key().equals("poison") ? StreamClient.Answer.NONE : StreamClient.Answer.ACK);
+        healthy.work(
+                seen ->
+                        seen.key().equals("poison")
+                                ? StreamClient.Answer.NONE
+                                : StreamClient.Answer.ACK);
         world.pass(6_000);
         world.publish(1, "poison");
         world.pass(6_000);

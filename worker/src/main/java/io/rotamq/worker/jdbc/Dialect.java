@@ -1,8 +1,8 @@
 package io.rotamq.worker.jdbc;
 
-import java.sql.Connection;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.rotamq.worker.jdbc;
 
-import java.sql.Connection;
-import java.sql.Statement;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
