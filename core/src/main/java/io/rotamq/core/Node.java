@@ -84,7 +84,7 @@ public final class Node {
 
     /**
      * @param seed of the indexes; kept from clients, so that none can choose topics that collide
-     * @param others how to reach the other nodes; null for a node that is alone
+     * @param others how to reach the other nodes; null for a standalone node
      */
     public Node(CoreSettings settings, Ports ports, long seed, @Nullable ClusterPorts others) {
         this.settings = settings;
@@ -127,13 +127,7 @@ public final class Node {
         return agreed;
     }
 
-    /**
-     * Makes the node what its store says; before the shards work, and at once without a store. Time
-     * that passed counts: what is due happens on the first turn of each shard, which comes before
-     * any connection that is accepted afterwards.
-     *
-     * @throws io.rotamq.core.port.StoreException when the store cannot be used
-     */
+    /** Restores the node from its store, if it has one, before the shards run. Timers that fell due meanwhile fire in each shard's first turn. Throws {@code StoreException} if the store is unusable. */
     public void recover(Store.Progress progress) {
         Store store = ports.store();
         if (store == null) {
@@ -143,24 +137,21 @@ public final class Node {
         new Recovery(store, numbers, routes, retained, backlogRecovery, targets).run(progress);
     }
 
-    /**
-     * Begins to be one of several nodes, if it is to be: after {@link #recover}, when the shards
-     * work.
-     */
+    /** Joins the cluster, if configured; after {@link #recover}, once the shards run. */
     public void joinCluster() {
         if (cluster != null) {
             cluster.begin();
         }
     }
 
-    /** For the messages of a shard; null on a node that is alone. */
+    /** For the messages of a shard; null on a standalone node. */
     @Nullable Identities identities(int shard) {
         return cluster == null
                 ? null
                 : Identities.of(cluster.ports().node(), cluster.ports().incarnation(), shard);
     }
 
-    /** Of each series of messages, the last that this node has had for its plain subscribers. */
+    /** The latest identity of each message series seen by this node's plain subscribers. */
     List<Long> highWaterMarks() {
         List<Long> latest = new ArrayList<>();
         for (Shard shard : shards) {
@@ -172,17 +163,17 @@ public final class Node {
         return latest;
     }
 
-    /** Sessions of which it knows on which node they are. */
+    /** The number of sessions in the cluster whose owner is known. */
     public int knownOwners() {
         return migration == null ? 0 : migration.knownOwners();
     }
 
-    /** The rules of groups that hold in the whole cluster; null for a node that is alone. */
+    /** The rules of groups that hold in the whole cluster; null for a standalone node. */
     public @Nullable Rulebook rulebook() {
         return rulebook;
     }
 
-    /** Its part in a cluster; null for a node that is alone. */
+    /** Its part in a cluster; null for a standalone node. */
     public @Nullable Cluster cluster() {
         return cluster;
     }
@@ -364,11 +355,7 @@ public final class Node {
         routes.forEachGroup(sink);
     }
 
-    /**
-     * Other rules for all groups, present and future; any thread. When it returns the next publish
-     * obeys; what waits is laid anew and what is under way ends as it began, so that nothing is
-     * lost or doubled.
-     */
+    /** Replaces the rules of all groups; any thread. They apply to the next publish and to backlogs. Deliveries in flight finish unchanged. */
     public synchronized void regroup(GroupRules rules) {
         routes.regroup(rules, this::regrouped);
     }

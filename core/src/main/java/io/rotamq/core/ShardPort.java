@@ -37,10 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How the sessions and groups of one shard reach the others. What is for the shard itself is done
- * at once, unless something waits in its mailbox that must come first.
- */
+/** Routes one shard's calls to the shard that owns their target. Local calls are direct, unless they would overtake the mailbox. */
 final class ShardPort implements LocalShard, GroupPort, PublishPort {
     private static final int PURGE_STEPS = 20_000;
 
@@ -108,10 +105,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         purged.add(session);
     }
 
-    /**
-     * Drops what may not wait any more in sessions of this shard: as much as a turn allows, the
-     * rest next time.
-     */
+    /** Drops expired queued messages, with bounded work per call. */
     void purge(long now) {
         int steps = 0;
         for (int left = purged.size(); left > 0 && steps < PURGE_STEPS; left--) {
@@ -123,7 +117,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         }
     }
 
-    /** A message is safe that sessions of this shard may wait for. */
+    /** Resumes the sessions that wait for a commit. */
     void confirmed() {
         List<Session> waiting = List.copyOf(awaiting);
         awaiting.clear();
@@ -296,7 +290,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         }
     }
 
-    /** What follows for the key is done later: it may be a delivery to the session at work now. */
+    /** The key's next delivery is deferred: it may go to the calling session. */
     @Override
     public void over(Hold hold) {
         Group group = hold.group();

@@ -8,11 +8,7 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 
-/**
- * Messages that are published for somebody who is no MQTT client, such as a caller over HTTP: they
- * go the way of any other, and are answered when a client would have its acknowledgement. Any
- * thread; each message belongs to the shard of its topic, so that those of a topic stay in order.
- */
+/** Publishes for callers without an MQTT session, such as HTTP requests. Any thread; a topic maps to one shard, which keeps its messages in order. */
 public final class Submissions {
     /** As which client all of them are published. */
     public static final String CLIENT_ID = "$http";

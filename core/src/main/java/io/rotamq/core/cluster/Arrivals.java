@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.CreditUpdates.Standing;
+import io.rotamq.core.cluster.CreditUpdates.PeerCredit;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
@@ -102,9 +102,9 @@ final class Arrivals {
             answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
             return;
         }
-        Standing standing = credits.standing(peer, session, member);
-        standing.of(Ids.process(frame.id()), frame.joined());
-        if (frame.view() <= standing.refusedView) {
+        PeerCredit credit = credits.credit(peer, session, member);
+        credit.of(Ids.process(frame.id()), frame.joined());
+        if (frame.view() <= credit.refusedView) {
             answer(peer, frame.id(), Verdict.BUSY, 0);
             return;
         }
@@ -112,8 +112,8 @@ final class Arrivals {
         Grant grant = member.grant();
         long claim = claim(session, member, grant, message);
         if (claim < 0 && claim != Claim.KEPT) {
-            standing.refusedView = frame.view();
-            standing.told = 0;
+            credit.refusedView = frame.view();
+            credit.told = 0;
             session.oweRoom();
             boolean away = claim == Window.OFFLINE;
             answer(peer, frame.id(), away ? Verdict.GONE : Verdict.BUSY, 0);
@@ -124,10 +124,10 @@ final class Arrivals {
             if (claim >= 0 && grant.qosOf(message) > 0) {
                 session.unclaim(claim);
             }
-            answer(peer, frame.id(), obstacle, told(standing));
+            answer(peer, frame.id(), obstacle, told(credit));
             return;
         }
-        accept(standing, frame, message, grant, claim);
+        accept(credit, frame, message, grant, claim);
     }
 
     private @Nullable Member member(Session session, String group) {
@@ -164,9 +164,9 @@ final class Arrivals {
 
     /** Its node is responsible from now on, and says so when what has to be stored is safe. */
     private void accept(
-            Standing standing, Frame.Directed frame, Message message, Grant grant, long claim) {
+            PeerCredit credit, Frame.Directed frame, Message message, Grant grant, long claim) {
         home.meter().count(Counter.CLUSTER_ARRIVED);
-        Member member = standing.member;
+        Member member = credit.member;
         Archive archive = home.archive();
         long since = home.written();
         Keep keep =
@@ -176,29 +176,29 @@ final class Arrivals {
                         ? archive.backlog(message, member.group())
                         : null;
         Hold hold = frame.held() ? home.adopt(member.group(), message) : null;
-        standing.session.deliver(member, grant, message, claim, hold, keep);
-        told(standing);
+        credit.session.deliver(member, grant, message, claim, hold, keep);
+        told(credit);
         home.afterCommit(
                 since,
                 new Journal.Action() {
                     @Override
                     public void committed() {
                         // As it is now: it may have been told of room meanwhile.
-                        answer(standing.peer, frame.id(), Verdict.ACCEPTED, told(standing));
+                        answer(credit.peer, frame.id(), Verdict.ACCEPTED, told(credit));
                     }
 
                     @Override
                     public void failed() {
-                        answer(standing.peer, frame.id(), Verdict.UNSTORABLE, told(standing));
+                        answer(credit.peer, frame.id(), Verdict.UNSTORABLE, told(credit));
                     }
                 });
     }
 
-    private static int told(Standing standing) {
-        int free = standing.free();
-        standing.told = free;
+    private static int told(PeerCredit credit) {
+        int free = credit.free();
+        credit.told = free;
         if (free == 0) {
-            standing.session.oweRoom();
+            credit.session.oweRoom();
         }
         return free;
     }

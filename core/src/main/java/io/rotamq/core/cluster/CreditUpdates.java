@@ -18,8 +18,8 @@ import java.util.Set;
  * underestimate it. Owned by the shard.
  */
 final class CreditUpdates {
-    /** What one peer believes of one member of this node. Owned by the member's shard. */
-    static final class Standing {
+    /** The credit that one peer assumes for one local member. */
+    static final class PeerCredit {
         static final long NONE = -1;
 
         final Peer peer;
@@ -32,22 +32,19 @@ final class CreditUpdates {
         /** Since when the peer knows the member. */
         long joined;
 
-        /** The latest view that was refused: nothing sent under it is taken any more. */
+        /** Deliveries sent under this window epoch or an earlier one are refused. */
         long refusedView = NONE;
 
         /** How much the peer thinks that the member can take. */
         int told;
 
-        Standing(Peer peer, Session session, Member member) {
+        PeerCredit(Peer peer, Session session, Member member) {
             this.peer = peer;
             this.session = session;
             this.member = member;
         }
 
-        /**
-         * What another process of the peer was told is of no interest to this one; and to one that
-         * knows the member anew, for it had to be registered again, its views begin anew.
-         */
+        /** Resets the state for a new process of the peer or a new registration of the member. */
         void of(int now, long since) {
             if (process != now || joined != since) {
                 process = now;
@@ -69,7 +66,7 @@ final class CreditUpdates {
 
     private final LocalShard home;
     private final Link link;
-    private final Map<Member, List<Standing>> standings = new LinkedHashMap<>();
+    private final Map<Member, List<PeerCredit>> peerCredits = new LinkedHashMap<>();
     private final Set<Session> ready = new LinkedHashSet<>();
 
     CreditUpdates(LocalShard home, Link link) {
@@ -77,19 +74,19 @@ final class CreditUpdates {
         this.link = link;
     }
 
-    Standing standing(Peer peer, Session session, Member member) {
-        List<Standing> all = standings.computeIfAbsent(member, m -> new ArrayList<>(2));
-        for (Standing standing : all) {
-            if (standing.peer == peer) {
-                return standing;
+    PeerCredit credit(Peer peer, Session session, Member member) {
+        List<PeerCredit> all = peerCredits.computeIfAbsent(member, m -> new ArrayList<>(2));
+        for (PeerCredit credit : all) {
+            if (credit.peer == peer) {
+                return credit;
             }
         }
-        Standing made = new Standing(peer, session, member);
+        PeerCredit made = new PeerCredit(peer, session, member);
         all.add(made);
         return made;
     }
 
-    /** A session can take something; those who were told otherwise hear it soon, together. */
+    /** Queues an update for the peers that consider the session full. */
     void hasRoom(Session session) {
         if (ready.isEmpty()) {
             home.later(this::tellReady);
@@ -98,78 +95,78 @@ final class CreditUpdates {
     }
 
     private void tellReady() {
-        Map<Peer, List<Standing>> due = new LinkedHashMap<>();
+        Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
         List<Session> all = List.copyOf(ready);
         ready.clear();
         for (Session session : all) {
             for (Subscription subscription : session.subscriptions()) {
                 Member member = subscription.member();
                 if (member != null) {
-                    standings.getOrDefault(member, List.of()).stream()
-                            .filter(standing -> standing.told == 0)
-                            .forEach(standing -> add(due, standing));
+                    peerCredits.getOrDefault(member, List.of()).stream()
+                            .filter(credit -> credit.told == 0)
+                            .forEach(credit -> add(due, credit));
                 }
             }
         }
         tell(due);
     }
 
-    private static void add(Map<Peer, List<Standing>> due, Standing standing) {
-        due.computeIfAbsent(standing.peer, p -> new ArrayList<>()).add(standing);
+    private static void add(Map<Peer, List<PeerCredit>> due, PeerCredit credit) {
+        due.computeIfAbsent(credit.peer, p -> new ArrayList<>()).add(credit);
     }
 
-    /** From time to time: what peers think too little of, and what nobody is any more. */
+    /** Periodically corrects underestimates and removes departed members. */
     void refresh() {
-        Map<Peer, List<Standing>> due = new LinkedHashMap<>();
-        standings.entrySet().removeIf(entry -> entry.getKey().hasLeft());
-        for (List<Standing> all : standings.values()) {
-            for (Standing standing : all) {
-                if (standing.peer.isReachable() && standing.isUnderrated(standing.free())) {
-                    add(due, standing);
+        Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
+        peerCredits.entrySet().removeIf(entry -> entry.getKey().hasLeft());
+        for (List<PeerCredit> all : peerCredits.values()) {
+            for (PeerCredit credit : all) {
+                if (credit.peer.isReachable() && credit.isUnderrated(credit.free())) {
+                    add(due, credit);
                 }
             }
         }
         tell(due);
     }
 
-    private void tell(Map<Peer, List<Standing>> due) {
+    private void tell(Map<Peer, List<PeerCredit>> due) {
         due.forEach(
                 (peer, all) -> {
                     List<Frame.Room.Free> members = new ArrayList<>(all.size());
-                    for (Standing standing : all) {
-                        int free = standing.free();
+                    for (PeerCredit credit : all) {
+                        int free = credit.free();
                         if (free == 0) {
-                            standing.session.oweRoom();
+                            credit.session.oweRoom();
                         } else {
-                            members.add(free(standing, free));
+                            members.add(free(credit, free));
                         }
                     }
                     if (!members.isEmpty()
                             && link.send(peer.name(), new Frame.Room(members))
                                     == Link.Sent.QUEUED) {
-                        all.forEach(standing -> standing.told = standing.free());
+                        all.forEach(credit -> credit.told = credit.free());
                     }
                 });
     }
 
-    private static Frame.Room.Free free(Standing standing, int free) {
-        Member member = standing.member;
+    private static Frame.Room.Free free(PeerCredit credit, int free) {
+        Member member = credit.member;
         return new Frame.Room.Free(
-                member.group().toString(), standing.session.clientId(), member.joined(), free);
+                member.group().toString(), credit.session.clientId(), member.joined(), free);
     }
 
-    /** A stream begins: what was told before may not have arrived. */
+    /** Earlier updates may have been lost with the previous connection. */
     void up(Peer peer) {
-        for (List<Standing> all : standings.values()) {
-            for (Standing standing : all) {
-                if (standing.peer == peer) {
-                    standing.told = 0;
+        for (List<PeerCredit> all : peerCredits.values()) {
+            for (PeerCredit credit : all) {
+                if (credit.peer == peer) {
+                    credit.told = 0;
                 }
             }
         }
     }
 
     void dead(Peer peer) {
-        standings.values().forEach(all -> all.removeIf(standing -> standing.peer == peer));
+        peerCredits.values().forEach(all -> all.removeIf(credit -> credit.peer == peer));
     }
 }

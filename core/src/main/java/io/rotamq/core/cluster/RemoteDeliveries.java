@@ -44,14 +44,14 @@ final class RemoteDeliveries {
 
     private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
 
-    /** What is on its way to one peer. */
+    /** The unanswered deliveries to one peer. */
     private static final class PeerQueue {
         final Map<Long, ToMember> recent = new LinkedHashMap<>();
 
-        /** What was not answered in time, or when the stream broke, and is for this peer alone. */
+        /** Timed out or cut off, and to be resent to this peer only. */
         final Map<Long, ToMember> doubtful = new LinkedHashMap<>();
 
-        /** What waits for a commit before it may go, and what has to stay behind that. */
+        /** Waiting for a commit, or behind a delivery that is. */
         final Deque<ToMember> gated = new ArrayDeque<>(0);
 
         boolean up;
@@ -141,10 +141,7 @@ final class RemoteDeliveries {
         }
     }
 
-    /**
-     * That a QoS 2 message may have gone to a member is noted in the store before it goes: after a
-     * crash nobody else gets it. False if there is nothing to note.
-     */
+    /** Records a QoS 2 send beforehand, so that no other member gets it after a crash. False if there is nothing to record. */
     private boolean journalQos2(ToMember delivery) {
         Archive archive = home.archive();
         Keep keep = delivery.keep;
@@ -179,12 +176,12 @@ final class RemoteDeliveries {
                 message);
     }
 
-    /** The lanes of a group are not where they were: first all is answered that went there. */
+    /** The group's per-key queues moved: pauses it until the previous owner has answered. */
     void redirect(Group group) {
         convoys.halt(group);
     }
 
-    /** Whether it is not known yet where something is that was in the group's lanes. */
+    /** Whether a message from the group's per-key queues is unanswered. */
     boolean isHolding(Group group) {
         return open(group).anyMatch(ToMember::isOfLanes);
     }
@@ -201,7 +198,7 @@ final class RemoteDeliveries {
                 .filter(each -> each.member.group().equals(group));
     }
 
-    /** False if nothing like that is on its way. */
+    /** False if the delivery is unknown. */
     boolean answered(Peer peer, Frame.Answer answer, long order) {
         PeerQueue queue = queue(peer);
         ToMember known = queue.recent.remove(answer.id());
@@ -242,7 +239,7 @@ final class RemoteDeliveries {
                 && link.sinceCongested(delivery.peer.name()) >= timeout;
     }
 
-    /** An answer may have found no room: the peer knows the message and repeats it. */
+    /** The answer may have been dropped; the peer deduplicates and repeats it. */
     private void resend(PeerQueue queue, long now) {
         for (ToMember delivery : queue.doubtful.values()) {
             if (isOverdue(delivery, now)) {

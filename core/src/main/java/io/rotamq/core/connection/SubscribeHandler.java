@@ -121,7 +121,7 @@ public final class SubscribeHandler {
         Details details = problem == null ? Details.NONE : Details.reason(problem);
         Suback suback = new Suback(subscribe.packetId(), codes, details);
         if (peer.session().isDurable()) {
-            // That they are owed is on record before the client is told that it has subscribed.
+// The retained replay is committed before the SUBACK.
             replay(replays, peer.session());
             acknowledge(subscribe, suback, since, client, peer, rollback, durable);
         } else {
@@ -135,7 +135,7 @@ public final class SubscribeHandler {
         loop.meter().refuse(Operation.SUBSCRIBE, answer.code(), peer.identity, detail);
     }
 
-    /** On one node of several not before the others can know of the subscriptions. */
+    /** In a cluster, waits until the subscriptions are registered. */
     private void acknowledge(
             Subscribe subscribe,
             Suback suback,
@@ -188,7 +188,7 @@ public final class SubscribeHandler {
 
     /** Several filters act like consecutive UNSUBSCRIBEs with one UNSUBACK [MQTT-3.10.4-6]. */
     void unsubscribe(Unsubscribe unsubscribe, ConnectionState peer, ClientConnection client) {
-        // What groups chose this client for before is sent to it, and not given back one by one.
+// Deliveries already assigned to this client are sent, not redispatched.
         loop.catchUp();
         if (client.isClosed()) {
             return;
@@ -222,7 +222,7 @@ public final class SubscribeHandler {
 
     private record Refused(ReasonCode code, String reason) implements Grantable {}
 
-    /** What an MQTT 5 client may not even ask for closes the connection. */
+    /** Disconnects an MQTT 5 client that asks for an unsupported feature. */
     private boolean isViolation(Subscribe subscribe, ClientConnection client) {
         CoreSettings.Protocol protocol = loop.settings().protocol();
         if (subscribe.subscriptionId() > 0 && !protocol.identifiersAvailable()) {
@@ -299,9 +299,7 @@ public final class SubscribeHandler {
         return new Granted(filter);
     }
 
-    /**
-     * Which routing keys the client takes in {@code key_shared} groups; null if it says too much.
-     */
+    /** The client's key filters; null if they exceed the limits. */
     private static @Nullable KeyFilter keyFilter(Subscribe subscribe) {
         List<String> globs = new ArrayList<>(0);
         int length = 0;

@@ -25,18 +25,18 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     private final String clientId;
     private final SessionOwners owners;
     private final MigrationLoop loop;
-    private final Bidder bidder;
+    private final Requester requester;
     private @Nullable OwnerRecord before;
     private @Nullable OwnerRecord written;
 
-    /** Why it is not known what became of the write; null if there is no doubt. */
+    /** Why the write's outcome is unknown; null if it is known. */
     private @Nullable String doubt;
 
     private int tries = TRIES;
 
-    /** Who wants the session; called on the shard. */
-    interface Bidder {
-        /** What is to replace a record, or that there is none; null to leave it. */
+    /** The party that acquires the session; called on the shard. */
+    interface Requester {
+        /** The record to write over the present one, which may be absent; null to give up. */
         @Nullable OwnerRecord bid(@Nullable OwnerRecord present);
 
         /** It takes longer; one of the other two follows when the registry answers again. */
@@ -47,21 +47,21 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         void failed(String reason);
     }
 
-    Acquisition(String clientId, SessionOwners owners, MigrationLoop loop, Bidder bidder) {
+    Acquisition(String clientId, SessionOwners owners, MigrationLoop loop, Requester requester) {
         this.clientId = clientId;
         this.owners = owners;
         this.loop = loop;
-        this.bidder = bidder;
+        this.requester = requester;
     }
 
     void begin() {
         String obstacle = owners.obstacle();
         if (obstacle != null) {
             failed(obstacle);
-        } else if (!owners.isTold()) {
+        } else if (!owners.hasSnapshot()) {
             // What its client published now would miss the subscribers of other nodes.
-            owners.whenTold(() -> loop.execute(this::begin));
-        } else if (owners.owner(clientId) == null && bidder.bid(null) != null) {
+            owners.afterSnapshot(() -> loop.execute(this::begin));
+        } else if (owners.owner(clientId) == null && requester.bid(null) != null) {
             write(null, Registry.ABSENT);
         } else {
             owners.read(clientId, this);
@@ -69,9 +69,9 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     }
 
     private void write(@Nullable OwnerRecord present, long epoch) {
-        OwnerRecord bid = bidder.bid(present);
+        OwnerRecord bid = requester.bid(present);
         if (bid == null || tries-- == 0) {
-            bidder.failed("other nodes want the session of this client");
+            requester.failed("other nodes want the session of this client");
             return;
         }
         before = present;
@@ -100,7 +100,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     }
 
     private void owned(long epoch) {
-        bidder.owned(
+        requester.owned(
                 new Ownership(clientId, Objects.requireNonNull(written), epoch, owners, loop),
                 before);
     }
@@ -118,7 +118,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
                     && (present == null || present.lastWriteOf(before.serial(), epoch) == 0)) {
                 loop.countUncertainWill();
             }
-            bidder.failed(doubt);
+            requester.failed(doubt);
         } else {
             write(present, epoch);
         }
@@ -126,7 +126,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     private void unanswered(String reason) {
         if (written == null) {
-            bidder.failed(reason);
+            requester.failed(reason);
             return;
         }
         Runnable probe = () -> owners.change(clientId, null, NO_EPOCH, this);
@@ -136,6 +136,6 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
             loop.schedule(RETRY, probe);
         }
         doubt = reason;
-        bidder.delayed(reason);
+        requester.delayed(reason);
     }
 }

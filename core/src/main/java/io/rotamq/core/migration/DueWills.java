@@ -8,17 +8,17 @@ import java.util.Map;
  * thread.
  */
 final class DueWills {
-    /** Those that nobody asks for stay behind. */
+    /** Bounds the entries that no node asks for. */
     private static final int REMEMBERED = 100_000;
 
-    /** How often: connections that follow each other may leave the same will. Guarded by this. */
+    /** Counted, since successive connections may have the same will. Guarded by this. */
     private final Map<Long, Integer> due = new BoundedMap<>(REMEMBERED);
 
     synchronized void add(long seal) {
         due.merge(seal, 1, Integer::sum);
     }
 
-    /** Whether that will is due; it is the caller's business from now on. */
+    /** Whether that will is due; if so, the caller becomes responsible for it. */
     synchronized boolean take(long seal) {
         if (seal == 0 || !due.containsKey(seal)) {
             return false;

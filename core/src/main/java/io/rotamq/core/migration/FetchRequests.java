@@ -8,15 +8,12 @@ import java.util.Map;
 final class FetchRequests {
     private static final int REMEMBERED = 100_000;
 
-    /**
-     * What is said to a reminder; both guarded by this. What is open is bounded by the sessions
-     * that are here or awaited.
-     */
+    /** The replies to repeated requests; both guarded by this. Open ones are bounded by the local sessions. */
     private final Map<Request, Frame> open = new HashMap<>();
 
     private final Map<Request, Frame> closed = new BoundedMap<>(REMEMBERED);
 
-    /** Whether it comes for the first time; else the node is told how it stands. */
+    /** False for a repeat, which is answered with the request's status. */
     synchronized boolean isNew(Request request, PeerView others) {
         Frame answer = open.getOrDefault(request, closed.get(request));
         if (answer == null) {

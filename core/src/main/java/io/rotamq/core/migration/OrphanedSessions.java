@@ -25,8 +25,8 @@ final class OrphanedSessions {
     private final PeerView others;
     private final Predicate<String> isHere;
 
-    /** By client: those that are being seen to. */
-    private final Map<String, Estate> estates = new HashMap<>();
+    /** The clean-ups in progress, by client. */
+    private final Map<String, Orphan> orphans = new HashMap<>();
 
     private boolean looking;
 
@@ -68,13 +68,13 @@ final class OrphanedSessions {
 
     private void look(String clientId, SessionOwners.Known owner, List<String> live) {
         String self = owners.self();
-        Estate known = estates.get(clientId);
+        Orphan known = orphans.get(clientId);
         if (isLeft(clientId, owner.node())
                 && (known == null || known.epoch < owner.epoch())
                 && (owner.node().equals(self) || Responsible.of(clientId, live).equals(self))) {
-            Estate estate = new Estate(clientId, owner.epoch());
-            estates.put(clientId, estate);
-            estate.read();
+            Orphan orphan = new Orphan(clientId, owner.epoch());
+            orphans.put(clientId, orphan);
+            orphan.read();
         }
     }
 
@@ -82,13 +82,13 @@ final class OrphanedSessions {
         return node.equals(owners.self()) ? !isHere.test(clientId) : !others.isLive(node);
     }
 
-    /** One record, until it is gone or somebody else has written it. */
-    private final class Estate implements SessionOwners.Read {
+    /** Tracks one record until it is deleted or overwritten. */
+    private final class Orphan implements SessionOwners.Read {
         private final String clientId;
         private final long serial = owners.serial();
         private long epoch;
 
-        Estate(String clientId, long epoch) {
+        Orphan(String clientId, long epoch) {
             this.clientId = clientId;
             this.epoch = epoch;
         }
@@ -166,7 +166,7 @@ final class OrphanedSessions {
         }
 
         private void close() {
-            estates.remove(clientId, this);
+            orphans.remove(clientId, this);
         }
     }
 }

@@ -30,10 +30,7 @@ record OwnerRecord(
     /** Bytes of payload and properties; a larger will is known to the node of its client alone. */
     private static final int LARGEST_WILL = 128 * 1_024;
 
-    /**
-     * The last write of the owner before: by this one who got no answer to a write learns whether
-     * it was done.
-     */
+    /** The previous owner's last write, from which it learns the outcome of an unanswered one. */
     record Replaced(long serial, long epoch) {}
 
     OwnerRecord {
@@ -91,7 +88,7 @@ record OwnerRecord(
         return will != null && (sessionEnds || willDelay() == 0);
     }
 
-    /** By which nodes speak of this will of this ownership; 0 if there is none. */
+    /** Identifies this will of this ownership between nodes; 0 without a will. */
     long seal() {
         return will == null
                 ? 0

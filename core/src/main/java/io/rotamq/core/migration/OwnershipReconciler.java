@@ -53,7 +53,7 @@ final class OwnershipReconciler {
         if (entry == null
                 || entry.isSuperseded()
                 || owned.isAcquiring(clientId)
-                || !owners.isTold()) {
+                || !owners.hasSnapshot()) {
             return;
         }
         SessionOwners.Known owner = owners.owner(clientId);

@@ -25,16 +25,16 @@ final class PendingAcquisitions {
         this.outcome = outcome;
     }
 
-    /** What is wanted of the node that had the session. */
+    /** What to request from the previous owner. */
     enum FetchMode {
         ALL,
-        /** That it ends the session. */
+        /** End the session. */
         CLEAN,
         /** It is here already, and its will stays in the record. */
         NOTHING
     }
 
-    /** Hears what becomes of it, on the shard. */
+    /** Receives the result, on the shard. */
     interface Outcome {
         /** Those who wait do so until {@link #complete}. */
         void owned(
@@ -55,7 +55,7 @@ final class PendingAcquisitions {
         return attempts.isEmpty();
     }
 
-    /** Gets the session of a client that connects, whoever owns it. */
+    /** Acquires a connecting client's session from any owner. */
     void acquire(String clientId, OwnerRecord wanted, FetchMode mode, AcquireCallback callback) {
         Attempt attempt = attempts.get(clientId);
         if (attempt == null) {
@@ -88,7 +88,7 @@ final class PendingAcquisitions {
         attempt.others.forEach(waiter -> waiter.callback().acquired());
     }
 
-    private final class Attempt implements Acquisition.Bidder {
+    private final class Attempt implements Acquisition.Requester {
         private final String clientId;
         private final OwnerRecord wanted;
         private final Predicate<@Nullable OwnerRecord> free;

@@ -19,7 +19,7 @@ final class ReliableSender {
     private static final int LAST_PIECE = 4 * 1_024;
 
     /** How long a node is tried after the last piece that was new to it, in milliseconds. */
-    static final long PATIENCE = 30_000;
+    static final long TIMEOUT = 30_000;
 
     /** The first and the longest pause before a question is repeated, in milliseconds. */
     private static final long REPEAT = 500;
@@ -31,7 +31,7 @@ final class ReliableSender {
 
     private final MigrationLoop loop;
     private final PeerView others;
-    private final Map<Request, Errand> open = new LinkedHashMap<>();
+    private final Map<Request, Transmission> open = new LinkedHashMap<>();
 
     ReliableSender(MigrationLoop loop, PeerView others) {
         this.loop = loop;
@@ -39,7 +39,7 @@ final class ReliableSender {
     }
 
     /** Makes the frame of one piece. */
-    interface Wrapping {
+    interface Framing {
         Frame wrap(List<Luggage.Item> items, boolean last);
     }
 
@@ -59,17 +59,17 @@ final class ReliableSender {
      *
      * @param answered told once; {@link Frame.Verdict#GONE} if that will never be known
      */
-    void ask(Request request, Luggage snapshot, Wrapping wrapping, Consumer<Frame.Moved> answered) {
-        ask(request, frames(snapshot, wrapping), answered);
+    void ask(Request request, Luggage snapshot, Framing framing, Consumer<Frame.Moved> answered) {
+        ask(request, frames(snapshot, framing), answered);
     }
 
     /**
      * The same with any frames: the last is repeated, and all of them only if a stream has broken.
      */
     void ask(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
-        Errand errand = new Errand(request, frames, answered);
-        open.put(request, errand);
-        errand.send();
+        Transmission transmission = new Transmission(request, frames, answered);
+        open.put(request, transmission);
+        transmission.send();
     }
 
     /** The answer is of no interest any more. */
@@ -79,9 +79,9 @@ final class ReliableSender {
 
     /** An answer, to this shard or another. */
     void answered(String from, Frame.Moved answer) {
-        Errand errand = end(new Request(from, answer.id()));
-        if (errand != null) {
-            errand.answered.accept(answer);
+        Transmission transmission = end(new Request(from, answer.id()));
+        if (transmission != null) {
+            transmission.answered.accept(answer);
         }
     }
 
@@ -97,26 +97,26 @@ final class ReliableSender {
         answered(request.node(), new Frame.Moved(request.id(), Frame.Verdict.GONE, 0));
     }
 
-    private @Nullable Errand end(Request request) {
-        Errand errand = open.remove(request);
-        if (errand != null && errand.timer != null) {
-            errand.timer.cancel();
+    private @Nullable Transmission end(Request request) {
+        Transmission transmission = open.remove(request);
+        if (transmission != null && transmission.timer != null) {
+            transmission.timer.cancel();
         }
-        return errand;
+        return transmission;
     }
 
-    private final class Errand {
+    private final class Transmission {
         private final Request request;
         private final List<Frame> frames;
         private final Consumer<Frame.Moved> answered;
-        private long deadline = loop.now() + PATIENCE;
+        private long deadline = loop.now() + TIMEOUT;
         private long pause = REPEAT;
         private long stream;
         private int next;
         private int furthest;
         private @Nullable Timer timer;
 
-        Errand(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
+        Transmission(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
             this.request = request;
             this.frames = frames;
             this.answered = answered;
@@ -137,7 +137,7 @@ final class ReliableSender {
             }
             if (next > furthest) {
                 furthest = next;
-                deadline = loop.now() + PATIENCE;
+                deadline = loop.now() + TIMEOUT;
             }
             if (next < frames.size()) {
                 timer = loop.schedule(SOON, this::send);
@@ -149,7 +149,7 @@ final class ReliableSender {
         }
     }
 
-    private static List<Frame> frames(Luggage snapshot, Wrapping wrapping) {
+    private static List<Frame> frames(Luggage snapshot, Framing framing) {
         List<Frame> frames = new ArrayList<>();
         List<Luggage.Item> piece = new ArrayList<>();
         int size = 0;
@@ -157,14 +157,14 @@ final class ReliableSender {
         int left = items.size();
         for (Luggage.Item item : items) {
             if (size >= (--left > 0 ? PIECE : LAST_PIECE)) {
-                frames.add(wrapping.wrap(piece, false));
+                frames.add(framing.wrap(piece, false));
                 piece = new ArrayList<>();
                 size = 0;
             }
             piece.add(item);
             size += item.size();
         }
-        frames.add(wrapping.wrap(piece, true));
+        frames.add(framing.wrap(piece, true));
         return frames;
     }
 

@@ -16,15 +16,13 @@ import org.jspecify.annotations.Nullable;
  * not. Owned by the shard of the connecting client.
  */
 final class SessionFetcher {
-    /** How often it is looked whether the stream takes a question, in milliseconds. */
+    /** Milliseconds between attempts to send the request. */
     private static final long SOON = 20;
 
     /** How long a stream that broke may take to come back, in milliseconds. */
     private static final long GRACE = 300;
 
-    /**
-     * How often it is looked whether the node lives, and how often it is reminded, in milliseconds.
-     */
+    /** Milliseconds between liveness checks, and between repeated requests. */
     private static final long LOOK = 100;
 
     private static final long REMIND = 500;
@@ -36,23 +34,23 @@ final class SessionFetcher {
     private final PeerView others;
     private final ReliableSender sender;
     private final TransferReplies replies;
-    private final long patience;
-    private final Map<Request, Taking> open = new LinkedHashMap<>();
+    private final long timeout;
+    private final Map<Request, Fetch> open = new LinkedHashMap<>();
 
     /**
-     * @param patience milliseconds for which a node may say nothing
+     * @param timeout milliseconds for which a node may say nothing
      */
     SessionFetcher(
             MigrationLoop loop,
             PeerView others,
             ReliableSender sender,
             TransferReplies replies,
-            long patience) {
+            long timeout) {
         this.loop = loop;
         this.others = others;
         this.sender = sender;
         this.replies = replies;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Told once how it ended. */
@@ -73,18 +71,18 @@ final class SessionFetcher {
      */
     void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
         Frame.Take question = new Frame.Take(loop.request(), clientId, epoch, clean, before.seal());
-        Taking taking = new Taking(before, question, found);
-        open.put(taking.request, taking);
-        taking.look();
+        Fetch fetch = new Fetch(before, question, found);
+        open.put(fetch.request, fetch);
+        fetch.look();
     }
 
     /** A piece of a session that was asked for. */
     void received(String from, Frame.Session piece) {
         Request request = new Request(from, piece.id());
 
-        Taking taking = open.get(request);
-        if (taking != null) {
-            taking.add(piece);
+        Fetch fetch = open.get(request);
+        if (fetch != null) {
+            fetch.add(piece);
         } else if (piece.last()
                 && !piece.items().isEmpty()
                 && !replies.repeat(request, true, sender)) {
@@ -98,10 +96,10 @@ final class SessionFetcher {
         open.values().stream()
                 .filter(each -> each.request.node().equals(node))
                 .toList()
-                .forEach(Taking::goWithout);
+                .forEach(Fetch::giveUp);
     }
 
-    private final class Taking {
+    private final class Fetch {
         private final OwnerRecord before;
         private final Frame.Take question;
         private final Found found;
@@ -122,7 +120,7 @@ final class SessionFetcher {
         private boolean willPublished;
         private long askAgain = begun;
 
-        Taking(OwnerRecord before, Frame.Take question, Found found) {
+        Fetch(OwnerRecord before, Frame.Take question, Found found) {
             this.before = before;
             this.question = question;
             this.found = found;
@@ -135,11 +133,11 @@ final class SessionFetcher {
             if (now >= askAgain) {
                 ask(now);
             }
-            long left = alive + bearable() - now;
+            long left = alive + toleratedSilence() - now;
             if (left <= 0
-                    || now - answered >= Math.max(patience, ReliableSender.PATIENCE)
+                    || now - answered >= Math.max(timeout, ReliableSender.TIMEOUT)
                     || now - begun >= LONGEST) {
-                goWithout();
+                giveUp();
             } else {
                 timer = loop.schedule(Math.min(left, asked ? LOOK : SOON), this::look);
             }
@@ -147,8 +145,8 @@ final class SessionFetcher {
 
         private void observe(long now) {
             String node = request.node();
-            if (now - looked > LOOK + patience / 2) {
-                // It is this node that stood still.
+            if (now - looked > LOOK + timeout / 2) {
+// This node was paused, not the peer.
                 alive = now;
             } else if (isWanted() && (promised || others.isReachable(node))) {
                 alive = now - Math.min(now - alive, others.silence(node));
@@ -156,7 +154,7 @@ final class SessionFetcher {
             looked = now;
         }
 
-        /** Whether anything is lost by going on without. */
+        /** Whether giving up would lose anything. */
         private boolean isWanted() {
             return !question.discard() && before.expiry() > 0;
         }
@@ -164,23 +162,23 @@ final class SessionFetcher {
         private void ask(long now) {
             if (others.send(request.node(), asked ? new Frame.Reminder(question) : question)) {
                 if (!asked) {
-                    alive = Math.max(alive, now + GRACE - patience);
+                    alive = Math.max(alive, now + GRACE - timeout);
                 }
                 asked = true;
                 askAgain = now + REMIND;
             }
         }
 
-        /** For how many milliseconds nothing need be known of the node. */
-        private long bearable() {
+        /** The tolerated silence, in milliseconds. */
+        private long toleratedSilence() {
             String node = request.node();
             boolean soon =
                     others.isReachable(node)
                             || others.isExpected(node)
-                            || others.silence(node) < patience
+                            || others.silence(node) < timeout
                             || !others.knows(question.epoch());
             if (asked || soon) {
-                return patience;
+                return timeout;
             }
             return others.isLive(node) ? GRACE : 0;
         }
@@ -209,7 +207,7 @@ final class SessionFetcher {
         }
 
         /** The node does not answer: its client is served all the same. */
-        void goWithout() {
+        void giveUp() {
             replies.refuse(request, sender);
             end(before.isWillDue(question.discard()), null);
         }

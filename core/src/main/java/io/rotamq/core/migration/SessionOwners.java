@@ -39,7 +39,7 @@ final class SessionOwners implements OwnerFacts {
     private volatile Listener listener = Listener.NOBODY;
     private volatile boolean told;
 
-    /** What waits for that; guarded by this. */
+    /** Actions that wait for the first snapshot; guarded by this. */
     private final List<Runnable> early = new ArrayList<>();
 
     /** The latest revision that was told; the registry's thread only. */
@@ -89,12 +89,12 @@ final class SessionOwners implements OwnerFacts {
         listener = heard;
     }
 
-    /** Whether the registry has told of the owners yet. */
-    boolean isTold() {
+    /** Whether the first snapshot of the registry has arrived. */
+    boolean hasSnapshot() {
         return told;
     }
 
-    synchronized void whenTold(Runnable action) {
+    synchronized void afterSnapshot(Runnable action) {
         if (told) {
             action.run();
         } else {
@@ -153,7 +153,7 @@ final class SessionOwners implements OwnerFacts {
         return self;
     }
 
-    /** Why agreement is not to be had now; null if it may be. */
+    /** Why the registry cannot be written now; null if it can. */
     @Nullable String obstacle() {
         return registry.state() instanceof Registry.State.Unreachable(String why) ? why : null;
     }
@@ -166,7 +166,7 @@ final class SessionOwners implements OwnerFacts {
         changing.decrementAndGet();
     }
 
-    /** Whether the registry has all that this node has to say of its sessions. */
+    /** Whether no write is pending. */
     boolean isSettled() {
         return changing.get() == 0;
     }

@@ -17,7 +17,7 @@ final class TransferReplies {
 
     private final Map<Request, Frame.Moved> given = new BoundedMap<>(REMEMBERED);
 
-    /** It is all here, and will be answered. */
+    /** The transfer is complete, and its reply is pending. */
     synchronized void begin(Request request) {
         open.add(request);
     }
@@ -34,7 +34,7 @@ final class TransferReplies {
         give(request.node(), new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0), sender);
     }
 
-    /** Whether it was here before; then its last piece is answered as it was. */
+    /** Whether the transfer is a repeat; its last chunk then gets the cached reply. */
     synchronized boolean repeat(Request request, boolean last, ReliableSender sender) {
         Frame.Moved verdict = given.get(request);
         if (verdict != null && last) {

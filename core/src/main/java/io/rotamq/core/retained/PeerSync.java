@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * first shard, except for {@link #arrived}.
  */
 final class PeerSync {
-    /** Of a digest and of a question. */
+    /** Maximum bytes of a digest or request frame. */
     static final int PIECE = 200 << 10;
 
-    /** What a topic takes there besides its name. */
+    /** Bytes per topic, besides its name. */
     static final long ELEMENT = 32;
 
-    /** Of one tick: other messages for the peer must not wait long behind those. */
+    /** Bytes per tick, so that other traffic is not delayed. */
     private static final long PORTION = 1 << 20;
 
     private final String peer;
@@ -37,12 +37,12 @@ final class PeerSync {
     /** Topics whose last change it is to be sent. */
     private final Set<String> unsent = new LinkedHashSet<>();
 
-    /** Topics of which it is to hear that there is a newer version. */
+    /** Topics whose newer version is to be advertised. */
     private final Set<String> adverts = new LinkedHashSet<>();
 
     private final Set<String> requests = new LinkedHashSet<>();
 
-    /** What it said that it has and did not send yet. */
+    /** Versions that the peer advertised and has not sent yet. */
     private final Map<String, Version> awaited = new ConcurrentHashMap<>();
 
     /** The latest topic of the digest that is being sent; null if none is. */
@@ -57,7 +57,7 @@ final class PeerSync {
         this.topics = topics;
     }
 
-    /** What was on its way before is lost: it hears of all versions, and is asked again. */
+    /** Earlier frames may be lost: resends the digest and the open requests. */
     void up() {
         up = true;
         unsent.clear();
@@ -85,7 +85,7 @@ final class PeerSync {
         flush();
     }
 
-    /** It hears of all versions once more. */
+    /** Resends the digest. */
     void digest() {
         if (up) {
             digested = "";
@@ -93,7 +93,7 @@ final class PeerSync {
         }
     }
 
-    /** It is to be sent these; without a stream it learns with the next one. */
+    /** Queues changes to send. While the link is down, the next digest covers them. */
     void enqueue(List<String> more) {
         if (up) {
             unsent.addAll(more);
@@ -108,7 +108,7 @@ final class PeerSync {
         }
     }
 
-    /** It has these, which are newer than what is here. */
+    /** Requests newer versions that the peer advertised. */
     void offered(List<Known> more) {
         for (Known known : more) {
             awaited.put(known.topic(), known.version());
@@ -117,7 +117,7 @@ final class PeerSync {
         flush();
     }
 
-    /** It may have these: another node had them and cannot be reached any more. */
+    /** Requests topics that an unreachable peer had advertised. */
     void ask(Set<String> more) {
         if (up) {
             requests.addAll(more);
@@ -143,7 +143,7 @@ final class PeerSync {
                 && awaited.remove(topic, expected);
     }
 
-    /** Says what there is to say, within the portion of a tick. */
+    /** Sends queued frames, within the budget of a tick. */
     private void flush() {
         while (up && left > 0) {
             long said = sendNext();
@@ -154,7 +154,7 @@ final class PeerSync {
         }
     }
 
-    /** Bytes; 0 if there is nothing to say, or the link takes nothing now. */
+    /** Returns the bytes sent; 0 if nothing is queued or the link is full. */
     private long sendNext() {
         if (!requests.isEmpty()) {
             return sendRequests();

@@ -26,10 +26,10 @@ public final class RetainedStore {
     private final CoreSettings.Limits limits;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Null on a node that is alone. */
+    /** Null on a standalone node. */
     private final @Nullable RetainedVersions versions;
 
-    /** Removals that were forgotten before their time and are not counted yet. */
+    /** Tombstones evicted early and not counted yet. */
     private int forgotten;
 
     public RetainedStore(
@@ -110,10 +110,7 @@ public final class RetainedStore {
         return decision.reply() == Outcome.APPLIED;
     }
 
-    /**
-     * Before the monitor is left: whose message is the last in memory has to be the last in the
-     * store.
-     */
+    /** Called under the monitor, so that the store has the same order as memory. */
     private static void flush(@Nullable Archive archive) {
         if (archive != null) {
             archive.journal().flush();
@@ -165,7 +162,7 @@ public final class RetainedStore {
         }
     }
 
-    /** Removals that were forgotten before their time, since this was asked for last. */
+    /** The number of tombstones evicted early since the last call. */
     synchronized int forgotten() {
         int count = forgotten;
         forgotten = 0;
@@ -202,7 +199,7 @@ public final class RetainedStore {
                 : Frame.Retained.of(message, stamp.version(), now);
     }
 
-    /** A change that was stored; false if it is of no use to a node that is alone. */
+    /** Replays a stored change; false for a tombstone on a standalone node. */
     public boolean restore(RetainedRecord record, Message message) {
         boolean vacant = record.isVacant();
         replay(
@@ -254,7 +251,7 @@ public final class RetainedStore {
         flush(archive);
     }
 
-    /** Every node notices by itself; what is older must not come back. */
+    /** Each node expires by itself, and keeps a tombstone against older versions. */
     private Change expiry(TopicName topic) {
         Stamp known = versions == null ? null : versions.get(topic.toString());
         return new Change(

@@ -13,16 +13,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which change of a topic's retained message is the latest that a node of a cluster knows. Topics
- * without a message are remembered for a while, so that a node that was away does not bring back
- * what was removed. Written under the monitor of {@link RetainedStore}; read by any thread.
- */
+/** The latest known version of each retained topic. Tombstones keep a returning node from restoring removed messages. Written under the monitor of {@link RetainedStore}; read by any thread. */
 public final class RetainedVersions {
-    /** Topics without message that are remembered at most. */
+    /** The maximum number of tombstones. */
     static final int REMEMBERED = 100_000;
 
-    /** How long they are, in milliseconds. */
+    /** The lifetime of a tombstone, in milliseconds. */
     static final long REMEMBERED_FOR = 24 * 3_600_000L;
 
     private final String self;
@@ -105,7 +101,7 @@ public final class RetainedVersions {
         }
     }
 
-    /** Topics to forget: those that lost their message long ago, and the oldest of too many. */
+    /** The expired tombstones, and the oldest beyond the limit. */
     List<Stamp> evictable(int remembered) {
         List<Stamp> evictable = new ArrayList<>();
         for (Stamp oldest : vacant) {
@@ -122,7 +118,7 @@ public final class RetainedVersions {
         return forgotten.since() >= clock.wallMillis() - REMEMBERED_FOR;
     }
 
-    /** Topics without message that are remembered. */
+    /** The number of tombstones. */
     int vacant() {
         return vacant.size();
     }
