@@ -127,7 +127,11 @@ public final class Node {
         return agreed;
     }
 
-    /** Restores the node from its store, if it has one, before the shards run. Timers that fell due meanwhile fire in each shard's first turn. Throws {@code StoreException} if the store is unusable. */
+    /**
+     * Restores the node from its store, if it has one, before the shards run. Timers that fell due
+     * meanwhile fire in each shard's first turn. Throws {@code StoreException} if the store is
+     * unusable.
+     */
     public void recover(Store.Progress progress) {
         Store store = ports.store();
         if (store == null) {
@@ -355,7 +359,10 @@ public final class Node {
         routes.forEachGroup(sink);
     }
 
-    /** Replaces the rules of all groups; any thread. They apply to the next publish and to backlogs. Deliveries in flight finish unchanged. */
+    /**
+     * Replaces the rules of all groups; any thread. They apply to the next publish and to backlogs.
+     * Deliveries in flight finish unchanged.
+     */
     public synchronized void regroup(GroupRules rules) {
         routes.regroup(rules, this::regrouped);
     }

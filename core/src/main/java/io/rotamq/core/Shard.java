@@ -205,7 +205,8 @@ public final class Shard {
 
     /** Whether the mailbox is so full that other shards should stop reading their sockets. */
     public boolean isCongested() {
-        return mailbox.size() > node.settings().limits().mailbox();
+        return mailbox.size() > node.settings().limits().mailbox()
+                || node.streams().isCongested(index);
     }
 
     /** Runs an action on this shard's loop; any thread. */

@@ -37,7 +37,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Routes one shard's calls to the shard that owns their target. Local calls are direct, unless they would overtake the mailbox. */
+/**
+ * Routes one shard's calls to the shard that owns their target. Local calls are direct, unless they
+ * would overtake the mailbox.
+ */
 final class ShardPort implements LocalShard, GroupPort, PublishPort {
     private static final int PURGE_STEPS = 20_000;
 

@@ -8,7 +8,10 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 
-/** Publishes for callers without an MQTT session, such as HTTP requests. Any thread; a topic maps to one shard, which keeps its messages in order. */
+/**
+ * Publishes for callers without an MQTT session, such as HTTP requests. Any thread; a topic maps to
+ * one shard, which keeps its messages in order.
+ */
 public final class Submissions {
     /** As which client all of them are published. */
     public static final String CLIENT_ID = "$http";

@@ -141,7 +141,10 @@ final class RemoteDeliveries {
         }
     }
 
-    /** Records a QoS 2 send beforehand, so that no other member gets it after a crash. False if there is nothing to record. */
+    /**
+     * Records a QoS 2 send beforehand, so that no other member gets it after a crash. False if
+     * there is nothing to record.
+     */
     private boolean journalQos2(ToMember delivery) {
         Archive archive = home.archive();
         Keep keep = delivery.keep;

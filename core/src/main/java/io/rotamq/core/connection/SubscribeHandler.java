@@ -121,7 +121,7 @@ public final class SubscribeHandler {
         Details details = problem == null ? Details.NONE : Details.reason(problem);
         Suback suback = new Suback(subscribe.packetId(), codes, details);
         if (peer.session().isDurable()) {
-// The retained replay is committed before the SUBACK.
+            // The retained replay is committed before the SUBACK.
             replay(replays, peer.session());
             acknowledge(subscribe, suback, since, client, peer, rollback, durable);
         } else {
@@ -188,7 +188,7 @@ public final class SubscribeHandler {
 
     /** Several filters act like consecutive UNSUBSCRIBEs with one UNSUBACK [MQTT-3.10.4-6]. */
     void unsubscribe(Unsubscribe unsubscribe, ConnectionState peer, ClientConnection client) {
-// Deliveries already assigned to this client are sent, not redispatched.
+        // Deliveries already assigned to this client are sent, not redispatched.
         loop.catchUp();
         if (client.isClosed()) {
             return;

@@ -8,7 +8,10 @@ import java.util.Map;
 final class FetchRequests {
     private static final int REMEMBERED = 100_000;
 
-    /** The replies to repeated requests; both guarded by this. Open ones are bounded by the local sessions. */
+    /**
+     * The replies to repeated requests; both guarded by this. Open ones are bounded by the local
+     * sessions.
+     */
     private final Map<Request, Frame> open = new HashMap<>();
 
     private final Map<Request, Frame> closed = new BoundedMap<>(REMEMBERED);

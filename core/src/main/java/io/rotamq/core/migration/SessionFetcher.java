@@ -146,7 +146,7 @@ final class SessionFetcher {
         private void observe(long now) {
             String node = request.node();
             if (now - looked > LOOK + timeout / 2) {
-// This node was paused, not the peer.
+                // This node was paused, not the peer.
                 alive = now;
             } else if (isWanted() && (promised || others.isReachable(node))) {
                 alive = now - Math.min(now - alive, others.silence(node));

@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The latest known version of each retained topic. Tombstones keep a returning node from restoring removed messages. Written under the monitor of {@link RetainedStore}; read by any thread. */
+/**
+ * The latest known version of each retained topic. Tombstones keep a returning node from restoring
+ * removed messages. Written under the monitor of {@link RetainedStore}; read by any thread.
+ */
 public final class RetainedVersions {
     /** The maximum number of tombstones. */
     static final int REMEMBERED = 100_000;
