@@ -8,6 +8,7 @@ import io.rotamq.core.durable.Numbers;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.link.Identities;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.memory.MemoryReclaimer;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
@@ -60,6 +61,7 @@ public final class Node {
     private final Ports ports;
     private final Routes routes;
     private final RetainedStore retained;
+    private final MemoryReclaimer reclaimer;
     private final MemoryBudget memory;
     private final MemoryBudget sessionMemory;
     private final SessionDirectory directory;
@@ -105,6 +107,9 @@ public final class Node {
         for (int i = 0; i < shards.length; i++) {
             shards[i] = new Shard(this, i, seed);
         }
+        this.reclaimer =
+                new MemoryReclaimer(memory, Arrays.stream(shards).map(Shard::queues).toList());
+        memory.listen(reclaimer);
         this.submissions = new Submissions(this);
         this.backlogRecovery =
                 new BacklogRecovery(shards[0].loop(), routes, memory, new Mailboxes(), cluster);
@@ -418,6 +423,10 @@ public final class Node {
 
     MemoryBudget memory() {
         return memory;
+    }
+
+    MemoryReclaimer reclaimer() {
+        return reclaimer;
     }
 
     MemoryBudget sessionMemory() {

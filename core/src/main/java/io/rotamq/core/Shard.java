@@ -15,6 +15,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.ShardStorage;
 import io.rotamq.core.loop.Timers;
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.memory.ShardQueues;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.migration.SessionSnapshots;
 import io.rotamq.core.port.Authorizer;
@@ -195,6 +196,7 @@ public final class Shard {
             port.purge(now);
             if (index == 0) {
                 node.backlogRecovery().tick(now);
+                node.reclaimer().tick();
                 retained.purge(now);
             }
         }
@@ -319,6 +321,10 @@ public final class Shard {
 
     SessionSnapshots snapshots() {
         return new SessionSnapshots(lifecycle, clock, port::nextArrival, node::highWaterMarks);
+    }
+
+    ShardQueues queues() {
+        return new ShardQueues(loop, groups, lifecycle);
     }
 
     Recovery.Target recoveryTarget() {

@@ -13,6 +13,7 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -100,23 +101,105 @@ class MemoryIsolationTest {
         }
     }
 
-    @Test
-    void severalAbandonedGroupsEvictNothingFromASmallSession() {
+    @ParameterizedTest
+    @CsvSource({
+        "$share/gone/, '', overflow=drop_oldest",
+        "$share/gone/, '', slow-limit=0s",
+        "'', '', overflow=drop_oldest",
+        "'', $share/small/, overflow=drop_oldest"
+    })
+    void idleLargeBacklogsGiveWayToASmallerOne(
+            String largeShare, String smallShare, String policy) {
         try (TestBroker broker =
-                TestBroker.start("limits.memory=4MiB", "sharing.backlog.overflow=drop_oldest")) {
+                TestBroker.start(
+                        "limits.memory=4MiB", "node.shards=2", "sharing.backlog." + policy)) {
             RawClient device = broker.v4();
-            for (int group = 0; group < 3; group++) {
-                abandon(broker, "gone" + group, "$share/gone/big/" + group);
-                for (int id = 1; id <= 150; id++) {
-                    device.publish(large("big/" + group, id));
+            for (int i = 0; i < 5; i++) {
+                abandon(broker, "gone" + i, largeShare + "big/" + i);
+                for (int id = 1; id <= 120; id++) {
+                    device.publish(large("big/" + i, id));
                 }
             }
-            abandon(broker, "small", "commands");
+            abandon(broker, "small", smallShare + "commands");
 
-            List<String> commands = publish(device, "commands", 600);
+            List<String> commands = IntStream.range(0, 400).mapToObj("%1000d"::formatted).toList();
+            commands.forEach(command -> device.publish("commands", command, 1));
 
             RawClient back = broker.client(ConnectPacket.v5("small").lasting(3_600));
-            assertThat(back.receive(600)).extracting(Received::text).isEqualTo(commands);
+            assertThat(back.receive(400)).extracting(Received::text).isEqualTo(commands);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"overflow=reject_new", "slow-limit=1h"})
+    void aLargeBacklogThatMayNotShrinkCausesRefusalsAndNoLoss(String policy) {
+        try (TestBroker broker =
+                TestBroker.start("limits.memory=4MiB", "sharing.backlog." + policy)) {
+            abandon(broker, "gone", "$share/gone/big");
+            RawClient publisher = broker.v5();
+            for (int id = 1; id <= 120; id++) {
+                assertThat(publisher.publish(large("big", id)).code()).isZero();
+            }
+            abandon(broker, "small0", "commands/0");
+            abandon(broker, "small1", "commands/1");
+
+            int accepted = 0;
+            while (publisher.publish(large("commands/" + accepted % 2, 1)).code() != 0x97) {
+                assertThat(++accepted).isLessThan(100);
+            }
+
+            RawClient back = broker.client(ConnectPacket.v5("small1").lasting(3_600));
+            assertThat(back.receive(accepted / 2)).hasSizeGreaterThan(40);
+            assertThat(broker.dropped(DropReason.MEMORY)).as("the refused publish").isOne();
+        }
+    }
+
+    @Test
+    void stalledSubscribersBesideBacklogsThatMayNotShrinkStopNoHealthyGroup() {
+        try (TestBroker broker =
+                TestBroker.start("limits.memory=4MiB", "sharing.backlog.overflow=reject_new")) {
+            RawClient publisher = broker.v5();
+            for (int group = 0; group < 3; group++) {
+                abandon(broker, "gone" + group, "$share/gone/big/" + group);
+                for (int id = 1; id <= 140; id++) {
+                    publisher.publish(large("big/" + group, id));
+                }
+            }
+            for (int i = 0; i < 16; i++) {
+                broker.client(ConnectPacket.v5("stalled" + i).with(Property.RECEIVE_MAXIMUM, 1))
+                        .subscribe("stalled/" + i, 1);
+            }
+            for (int i = 0; i < 320; i++) {
+                publisher.publish(large("stalled/" + i % 16, 1));
+            }
+            RawClient worker = broker.v5();
+            worker.subscribe("$share/pool/jobs", 1);
+
+            List<String> jobs = publish(broker.v4(), "jobs", 10);
+
+            assertThat(worker.receive(10)).extracting(Received::text).isEqualTo(jobs);
+        }
+    }
+
+    @Test
+    void aPipelinedBroadcastToAbandonedSessionsEvictsOnlyFromThem() {
+        try (TestBroker broker = TestBroker.start("limits.memory=16MiB", "node.shards=2")) {
+            RawClient device = broker.v4();
+            abandon(broker, "small", "commands");
+            List<String> commands = publish(device, "commands", 900);
+            for (int i = 0; i < 20; i++) {
+                abandon(broker, "gone" + i, "big");
+            }
+
+            for (int batch = 0; batch < 40; batch++) {
+                IntStream.rangeClosed(1, 30).forEach(id -> device.send(large("big", id)));
+                IntStream.rangeClosed(1, 30).forEach(id -> device.expect(Type.PUBACK, id));
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(() -> broker.memoryUsed() < 12 << 20);
+            }
+
+            RawClient back = broker.client(ConnectPacket.v5("small").lasting(3_600));
+            assertThat(back.receive(900)).extracting(Received::text).isEqualTo(commands);
         }
     }
 

@@ -81,6 +81,7 @@ final class LaneArrivals {
         group.rises(message);
         if (fresh) {
             home.groups().enqueue(group, message, keep);
+            home.memory().queued();
         } else {
             takeBack(tenure, new Pending(message, null, null, keep));
         }

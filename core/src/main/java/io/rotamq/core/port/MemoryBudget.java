@@ -1,6 +1,7 @@
 package io.rotamq.core.port;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many bytes of messages the node may hold in queues, backlogs and windows; shared by all
@@ -8,11 +9,47 @@ import java.util.concurrent.atomic.AtomicLong;
  * path.
  */
 public final class MemoryBudget {
+    private static final long GUARANTEED_ONLINE = 512 * 1024;
+    private static final long GUARANTEED_OFFLINE = 64 * 1024;
+
+    /** Observes the demand for memory while it is under pressure; called by any shard. */
+    public interface Listener {
+        void queued();
+
+        void refused();
+    }
+
     private final long limit;
     private final AtomicLong used = new AtomicLong();
+    private volatile @Nullable Listener listener;
 
     public MemoryBudget(long limit) {
         this.limit = limit;
+    }
+
+    public void listen(Listener next) {
+        listener = next;
+    }
+
+    /** A new message has entered a backlog or a session's queue. */
+    public void queued() {
+        Listener current = isUnderPressure() ? listener : null;
+        if (current != null) {
+            current.queued();
+        }
+    }
+
+    /** A message was refused for lack of memory. */
+    public void refused() {
+        Listener current = listener;
+        if (current != null) {
+            current.refused();
+        }
+    }
+
+    /** Bytes of a backlog or queue that are never evicted. */
+    public long guaranteed(boolean online) {
+        return Math.min(limit / 64, online ? GUARANTEED_ONLINE : GUARANTEED_OFFLINE);
     }
 
     /** Whether so many bytes more may be held; charges them if so. */
@@ -47,6 +84,11 @@ public final class MemoryBudget {
         return used.get() > limit - limit / 16;
     }
 
+    /** Whether lagging subscribers must stop growing, lest they overdraw it for everybody. */
+    public boolean isNearlyOverdrawn() {
+        return used.get() > limit + limit / 5 * 2;
+    }
+
     /** Whether windows, which are charged without asking, hold far more than all should. */
     public boolean isOverdrawn() {
         return used.get() > limit + limit / 2;
@@ -70,7 +112,12 @@ public final class MemoryBudget {
      * @param held bytes that it holds already
      */
     public long quota(long held, boolean online) {
-        long others = Math.max(0, used.get() - held);
+        return quota(held, used.get(), online);
+    }
+
+    /** The quota if {@code total} bytes were in use. */
+    public long quota(long held, long total, boolean online) {
+        long others = Math.max(0, total - held);
         long available = Math.max(0, (online ? limit : limit - limit / 8) - others);
         return available - available / 4;
     }

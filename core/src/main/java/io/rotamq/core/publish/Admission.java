@@ -41,6 +41,7 @@ public final class Admission {
             for (Group group : match.groups()) {
                 group.countRefusal(DropReason.MEMORY);
             }
+            memory.refused();
             return Refused.MEMORY_FULL;
         }
         if (!storage.canStore() && (storesPacketId || needsStore(match, message))) {

@@ -152,8 +152,8 @@ final class Outbox {
         watch();
     }
 
-    boolean lacksMemory() {
-        return limits.lacksMemory();
+    QueueLimits limits() {
+        return limits;
     }
 
     private void plainAtMostOnce(@Nullable Connection to, Message message, Grant grant) {

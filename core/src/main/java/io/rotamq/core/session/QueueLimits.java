@@ -7,15 +7,10 @@ import io.rotamq.core.session.SendQueue.Waiting;
 import java.util.List;
 
 /**
- * Keeps a session's queue within its bounds of length, bytes and age, and within its {@linkplain
- * MemoryBudget#quota quota} of the node's memory. Owned by the session's shard.
+ * Keeps a session's queue within its bounds of length, bytes and age, and trims it when the node
+ * reclaims memory. Owned by the session's shard.
  */
 final class QueueLimits {
-    /** Queued bytes that are never evicted because others have filled the memory. */
-    private static final long GUARANTEED_ONLINE = 512 * 1024;
-
-    private static final long GUARANTEED_OFFLINE = 64 * 1024;
-
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
@@ -34,11 +29,12 @@ final class QueueLimits {
     boolean lacksMemory() {
         MemoryBudget memory = port.memory();
         long queued = queue.bytes();
-        if (queued <= guaranteed()) {
-            return !session.isOnline() && !memory.hasRoomFor(0);
+        boolean online = session.isOnline();
+        if (!online && !memory.hasRoomFor(0)) {
+            return true;
         }
-        return !port.settings().sessions().dropOldest()
-                && queued > memory.quota(queued, session.isOnline());
+        return (!port.settings().sessions().dropOldest() || memory.isNearlyOverdrawn())
+                && queued > Math.max(memory.guaranteed(online), memory.quota(queued, online));
     }
 
     /** Queues a delivery, and drops what the bounds then require. */
@@ -51,33 +47,24 @@ final class QueueLimits {
         }
         state.execute(Handlers.queue(state, waiting));
         drop(queue.overflow(), DropReason.QUEUE_FULL);
-        if (port.memory().isUnderPressure()
-                && (waiting.member() != null || port.settings().sessions().dropOldest())) {
-            // Twice what was added, so that an excess shrinks.
-            evict(2 * waiting.message().size());
-        }
+        port.memory().queued();
     }
 
-    private void evict(long bytes) {
-        long target = queue.bytes() - bytes;
-        while (queue.bytes() > target && queue.size() > 1 && exceedsQuota()) {
+    long held() {
+        return queue.bytes() + (long) SendQueue.ENTRY * queue.size() + state.inflight.bytes();
+    }
+
+    /** Evicts the oldest down to {@code share} bytes, if the policy allows. The newest stays. */
+    void trim(long share) {
+        while (held() > share && queue.size() > 1 && isEvictable(queue.first())) {
             drop(List.of(queue.first()), DropReason.MEMORY);
         }
     }
 
-    private boolean exceedsQuota() {
-        long held = queue.bytes() + state.inflight.bytes();
-        // A small queue is not the cause of the pressure, and is spared while memory remains.
-        boolean spared = held <= port.memory().limit() / 16 && !port.memory().isExhausted();
-        return !spared
-                && queue.bytes() - queue.first().message().size() > guaranteed()
-                && held > port.memory().quota(held, session.isOnline());
-    }
-
-    private long guaranteed() {
-        return Math.min(
-                port.memory().limit() / 64,
-                session.isOnline() ? GUARANTEED_ONLINE : GUARANTEED_OFFLINE);
+    private boolean isEvictable(Waiting oldest) {
+        long remaining = queue.bytes() - oldest.message().size();
+        return remaining >= port.memory().guaranteed(session.isOnline())
+                && (oldest.member() != null || port.settings().sessions().dropOldest());
     }
 
     void dropTooOld() {

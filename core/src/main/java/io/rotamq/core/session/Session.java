@@ -202,7 +202,17 @@ public final class Session implements Recipient, LogSubject {
 
     /** Whether a publish must be refused because it could not be queued here; any thread. */
     boolean lacksMemory() {
-        return outbox.lacksMemory();
+        return outbox.limits().lacksMemory();
+    }
+
+    /** Message memory of its queued and in-flight deliveries. */
+    public long heldBytes() {
+        return outbox.limits().held();
+    }
+
+    /** Applies its overflow policy if it holds more than {@code share} bytes. */
+    public void trim(long share) {
+        outbox.limits().trim(share);
     }
 
     /** Deliveries that wait. */

@@ -277,13 +277,13 @@ final class Wire {
     /**
      * Whether there is room in the socket, and little enough unacknowledged: a client that never
      * acknowledges large messages holds no more bytes than one that is away, and hardly any when
-     * memory is short.
+     * memory is short. Deliveries in flight cannot be evicted, so they get half of the quota.
      */
     private boolean hasRoom(Connection to) {
         long held = inflight.bytes();
         long most = port.settings().sessions().maximumQueuedBytes();
         return to.isWritable()
                 && (held <= HELD_WHEN_SHORT
-                        || (held <= most && held <= port.memory().quota(held, true)));
+                        || (held <= most && held <= port.memory().quota(held, true) / 2));
     }
 }

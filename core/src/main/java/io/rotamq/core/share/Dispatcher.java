@@ -163,7 +163,6 @@ public final class Dispatcher {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
         group.rises(message);
-        group.quota.added(message, memory);
 
         boolean slows = limits.overflow() == Overflow.SLOW;
         Brake brake = group.brake();
@@ -172,6 +171,7 @@ public final class Dispatcher {
             brake.putOn();
         }
         port.enqueue(group, message, keep);
+        memory.queued();
         if (brake.isOn()) {
             return brake;
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,6 +211,19 @@ public final class GroupOwner {
             retries.tick(group);
             purge(group);
             throttle.tick(group);
+            settle(group);
+        }
+    }
+
+    /** Reports the message memory that each backlog holds. */
+    public void measure(LongConsumer sizes) {
+        waiting.forEach(group -> sizes.accept(group.quota.held()));
+    }
+
+    /** Applies the overflow policy of each backlog that holds more than {@code share} bytes. */
+    public void trim(long share) {
+        for (Group group : waiting()) {
+            throttle.trim(group, share);
             settle(group);
         }
     }

@@ -2,13 +2,10 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.strategy.Message;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A group's {@linkplain MemoryBudget#quota quota} of the node's memory. It is one more bound of the
- * backlog, at which the group's overflow policy applies. A small backlog never loses messages
- * because others have filled the memory: its publishers are refused instead. Used by all shards.
+ * A group's {@linkplain MemoryBudget#quota quota} of the node's memory. Near it publishers are
+ * slowed or refused, as the overflow policy says. Used by all shards.
  */
 final class GroupQuota {
     /** Up to this fraction of the budget a backlog is small. */
@@ -19,8 +16,8 @@ final class GroupQuota {
 
     private final Group group;
 
-    /** Bytes that the owner may evict. Only new publishes add to it, so recovery evicts nothing. */
-    private final AtomicLong evictable = new AtomicLong();
+    /** The fair share that the backlog last exceeded, until it has drained well below it. */
+    private volatile long share = Long.MAX_VALUE;
 
     GroupQuota(Group group) {
         this.group = group;
@@ -32,45 +29,41 @@ final class GroupQuota {
             return false;
         }
         // Slowed at half of what is guaranteed, so that publishes under way are not refused.
-        return exceeds(percent, isOnline() ? 2 * GUARANTEED : SMALL, memory);
+        return exceeds(percent, isOnline() ? 2 * GUARANTEED : SMALL, memory)
+                || held() > share / 100 * percent;
     }
 
     /** Whether a publish of QoS 1 or 2 must be refused. */
     boolean refuses(MemoryBudget memory) {
-        if (!exceeds(Watermarks.HIGH, SMALL, memory)) {
-            return !memory.hasRoomFor(0) && (!isOnline() || held() > memory.limit() / GUARANTEED);
+        if (!memory.hasRoomFor(0) && (!isOnline() || held() > memory.limit() / GUARANTEED)) {
+            return true;
         }
         return switch (group.settings().backlog().overflow()) {
             case REJECT_NEW -> exceeds(100, SMALL, memory);
-            case SLOW -> memory.isExhausted() && group.isBehind();
+            case SLOW ->
+                    memory.isExhausted()
+                            && group.isBehind()
+                            && exceeds(Watermarks.HIGH, SMALL, memory);
             case DROP_OLDEST -> false;
         };
     }
 
-    /** A new message enters the backlog. It displaces twice its size, so that an excess shrinks. */
-    void added(Message message, MemoryBudget memory) {
-        if (memory.isUnderPressure() && dropsOldest() && exceeds(100, SMALL, memory)) {
-            evictable.addAndGet(2 * Pending.cost(message));
+    /** Owner shard. The newest message and the guaranteed bytes are within any share. */
+    boolean exceedsShare(long bytes, MemoryBudget memory) {
+        return group.backlog.size() > 1 && held() > Math.max(bytes, memory.guaranteed(isOnline()));
+    }
+
+    void setShare(long bytes) {
+        share = bytes;
+    }
+
+    void clearShare() {
+        if (share != Long.MAX_VALUE) {
+            share = Long.MAX_VALUE;
         }
     }
 
-    /** Owner shard: whether the oldest message has to go. */
-    boolean mustEvict(MemoryBudget memory) {
-        if (evictable.get() <= 0) {
-            return false;
-        }
-        boolean exceeded = exceeds(100, SMALL, memory);
-        if (!exceeded) {
-            evictable.set(0);
-        }
-        return exceeded;
-    }
-
-    void evicted(Message message) {
-        evictable.addAndGet(-Pending.cost(message));
-    }
-
-    private boolean dropsOldest() {
+    boolean dropsOldest() {
         Overflow overflow = group.settings().backlog().overflow();
         return overflow == Overflow.DROP_OLDEST
                 || (overflow == Overflow.SLOW && group.brake().isSpent());
@@ -82,7 +75,7 @@ final class GroupQuota {
         return held > quota / 100 * percent;
     }
 
-    private long held() {
+    long held() {
         return group.pendingBytes() + (long) Pending.ENTRY * group.pending();
     }
 

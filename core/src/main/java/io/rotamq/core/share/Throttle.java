@@ -30,7 +30,6 @@ final class Throttle {
             }
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
         }
-        evictBeyondQuota(group);
         group.brake().starts(port.now());
     }
 
@@ -40,12 +39,19 @@ final class Throttle {
                 && Objects.requireNonNull(line.peek()).message().qos() > 0;
     }
 
-    /** The newest message always stays. */
-    private void evictBeyondQuota(Group group) {
-        while (group.backlog.size() > 1 && group.quota.mustEvict(memory)) {
-            Line oldest = Objects.requireNonNull(group.backlog.oldest());
-            group.quota.evicted(Objects.requireNonNull(oldest.peek()).message());
-            dropOldest(group, oldest, DropReason.MEMORY);
+    /** Applies the overflow policy if the backlog holds more than {@code share} bytes. */
+    void trim(Group group, long share) {
+        if (!group.quota.exceedsShare(share, memory)) {
+            return;
+        }
+        group.quota.setShare(share);
+        if (group.settings().backlog().overflow() == Overflow.SLOW && !group.brake().isSpent()) {
+            // Also without publishers: an idle backlog has slow-limit to drain, like any other.
+            group.brake().putOn();
+            tick(group);
+        }
+        while (group.quota.dropsOldest() && group.quota.exceedsShare(share, memory)) {
+            dropOldest(group, Objects.requireNonNull(group.backlog.oldest()), DropReason.MEMORY);
         }
     }
 
@@ -121,6 +127,7 @@ final class Throttle {
             return;
         }
         if (!high) {
+            group.quota.clearShare();
             group.brake().spent(false);
         }
         letGo(group.brake());

@@ -1,0 +1,27 @@
+package io.rotamq.core.memory;
+
+import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.share.GroupOwner;
+import java.util.function.LongConsumer;
+
+/** Gives the memory reclaimer access to the backlogs and sessions of one shard. */
+public record ShardQueues(EventLoop loop, GroupOwner groups, SessionLifecycle sessions)
+        implements MemoryReclaimer.Queues {
+    @Override
+    public void execute(Runnable task) {
+        loop.execute(task);
+    }
+
+    @Override
+    public void measure(LongConsumer sizes) {
+        groups.measure(sizes);
+        sessions.all().forEach(entry -> sizes.accept(entry.session().heldBytes()));
+    }
+
+    @Override
+    public void trim(long share) {
+        groups.trim(share);
+        sessions.all().forEach(entry -> entry.session().trim(share));
+    }
+}
