@@ -48,12 +48,9 @@ class MosquittoBridgeTest {
         central.subscribe(STATE, 1);
         central.subscribe("site/up", 1);
         broker.v5().publish(PublishPacket.of("site/ready", "ready").qos(1, 1).retain());
-        int port = startMosquitto(version);
+        int port = startMosquitto(version, "both");
         assertThat(central.receive().text()).isEqualTo("1");
-        try (RawClient edge =
-                await().atMost(RawClient.PATIENCE)
-                        .ignoreExceptions()
-                        .until(() -> RawClient.connect(port), Objects::nonNull)) {
+        try (RawClient edge = connect(port)) {
             edge.connect(ConnectPacket.v5("local"));
             edge.subscribe(
                     "site/#", SubscribePacket.NO_LOCAL | SubscribePacket.RETAIN_AS_PUBLISHED | 1);
@@ -69,6 +66,24 @@ class MosquittoBridgeTest {
         }
         killMosquitto();
         assertThat(central.receive().text()).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqttv31", "mqttv311", "mqttv50"})
+    void anOutboundOnlyBridgeForwardsInOrder(String version) throws Exception {
+        RawClient central = broker.v5();
+        central.subscribe(STATE, 1);
+        central.subscribe("site/#", 1);
+        int port = startMosquitto(version, "out");
+        assertThat(central.receive().text()).isEqualTo("1");
+        try (RawClient edge = connect(port)) {
+            edge.connect(ConnectPacket.v5("local"));
+
+            edge.publish("site/a", "first", 1);
+            edge.publish("site/b", "second", 1);
+
+            assertThat(central.receive(2)).map(Received::text).containsExactly("first", "second");
+        }
     }
 
     @Test
@@ -87,7 +102,13 @@ class MosquittoBridgeTest {
         }
     }
 
-    private int startMosquitto(String version) throws IOException {
+    private static RawClient connect(int port) {
+        return await().atMost(RawClient.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> RawClient.connect(port), Objects::nonNull);
+    }
+
+    private int startMosquitto(String version, String direction) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -100,9 +121,9 @@ class MosquittoBridgeTest {
                 address 127.0.0.1:%d
                 remote_clientid edge
                 bridge_protocol_version %s
-                topic site/# both 1
+                topic site/# %s 1
                 """
-                        .formatted(port, broker.port(), version);
+                        .formatted(port, broker.port(), version, direction);
         Path file = Files.writeString(directory.resolve("mosquitto.conf"), configuration);
         Path debian = Path.of("/usr/sbin/mosquitto"); // not on the PATH of ordinary users
         mosquitto =

@@ -128,6 +128,14 @@ class PagesTest {
     }
 
     @Test
+    void everyDocumentedEtcdCommandEnablesAutoCompaction() throws IOException {
+        assertThat(pages().stream().flatMap(page -> read(page).replace("\\\n", " ").lines()))
+                .filteredOn(line -> line.strip().matches("etcd( +[-&].*)?"))
+                .isNotEmpty()
+                .allMatch(command -> command.contains("--auto-compaction-retention"));
+    }
+
+    @Test
     void everyDropReasonIsDocumented() {
         String page = read(ROOT.resolve("docs/operations.md"));
         assertThat(DropReason.values())

@@ -121,6 +121,27 @@ class TlsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void acceptsPkcs1AndSec1Keys(String algorithm) throws Exception {
+        Certificates pair = algorithm.equals("RSA") ? renewed : server;
+        TlsFiles tls = files(ClientCertificates.NONE, null);
+        Certificates.write(certificate(), pair.certificatePem());
+        Path pkcs8 = Files.writeString(files.resolve("pkcs8.key"), pair.keyPem());
+        Process openssl =
+                new ProcessBuilder("openssl", "pkey", "-traditional")
+                        .redirectInput(pkcs8.toFile())
+                        .redirectOutput(key().toFile())
+                        .start();
+        assertThat(openssl.waitFor()).isZero();
+        assertThat(key()).content().startsWith("-----BEGIN " + algorithm + " PRIVATE KEY-----");
+
+        try (Rig rig = Rig.start(tls)) {
+            assertThat(shown(rig, pair)).isEqualTo(pair.certificate);
+            client(rig, pair.client()).ping();
+        }
+    }
+
     @Test
     void carriesMqttOverSecureWebSocket() throws Exception {
         try (Rig rig = Rig.start(files(ClientCertificates.NONE, null))) {
