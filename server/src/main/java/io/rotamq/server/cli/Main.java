@@ -79,17 +79,8 @@ public final class Main implements Callable<Integer> {
     int run(Surroundings surroundings, String... arguments) {
         CommandLine commandLine = new CommandLine(this);
         commandLine.addSubcommand(new StartCommand(starter, stopSignal, surroundings));
-        commandLine.addSubcommand(ConfigCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new PasswdCommand(surroundings));
-        commandLine.addSubcommand(GroupsCommand.commandLine(surroundings));
-        commandLine.addSubcommand(StreamsCommand.commandLine(surroundings));
-        commandLine.addSubcommand(ClusterCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new BackupCommand(surroundings));
-        commandLine.addSubcommand(new RestoreCommand(surroundings));
-        commandLine.addSubcommand(StoreCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new QualifyCommand());
-        commandLine.addSubcommand(new ShowVersion());
-        commandLine.addSubcommand(new Help());
+// Commands are built by reflection, which would delay every start of the broker.
+if (arguments.length == 0 || !arguments[0].equals("start")) { addOtherCommands(commandLine, surroundings); }
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setOut(surroundings.out());
@@ -108,6 +99,20 @@ public final class Main implements Callable<Integer> {
                 });
         return commandLine.execute(arguments);
     }
+
+private static void addOtherCommands(CommandLine commandLine, Surroundings surroundings) {
+        commandLine.addSubcommand(ConfigCommand.commandLine(surroundings));
+        commandLine.addSubcommand(new PasswdCommand(surroundings));
+        commandLine.addSubcommand(GroupsCommand.commandLine(surroundings));
+        commandLine.addSubcommand(StreamsCommand.commandLine(surroundings));
+        commandLine.addSubcommand(ClusterCommand.commandLine(surroundings));
+        commandLine.addSubcommand(new BackupCommand(surroundings));
+        commandLine.addSubcommand(new RestoreCommand(surroundings));
+        commandLine.addSubcommand(StoreCommand.commandLine(surroundings));
+        commandLine.addSubcommand(new QualifyCommand());
+        commandLine.addSubcommand(new ShowVersion());
+        commandLine.addSubcommand(new Help());
+}
 
     /** Without a subcommand there is nothing to do. */
     @Override
