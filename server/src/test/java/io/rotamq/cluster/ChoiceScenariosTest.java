@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +168,7 @@ class ChoiceScenariosTest {
     }
 
     @Test
+    @Tag("full") // long waits; LinkTlsTest covers this in the fast check
     void aNodeWithACertificateOfAnotherAuthorityGetsNoLink()
             throws IOException, InterruptedException {
         Pem other = Pem.make(directory, "theirs");

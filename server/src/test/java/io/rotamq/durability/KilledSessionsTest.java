@@ -95,6 +95,7 @@ class KilledSessionsTest {
     }
 
     @Test
+    @Tag("full") // long waits; SharingRestartTest covers this in the fast check
     void itExpiresWhileTheBrokerIsDown() throws IOException {
         prepare(2);
         restart(); // its client was there until the kill: from now on it is away
@@ -120,6 +121,7 @@ class KilledSessionsTest {
 
     /** The time does not start over with each start. */
     @Test
+    @Tag("full") // long waits; ExpiryRestartTest covers this in the fast check
     void timeCountsOverSeveralKills() throws IOException {
         start();
         connect(owner(4)).leave();

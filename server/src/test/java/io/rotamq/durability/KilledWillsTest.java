@@ -38,6 +38,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // long waits; DurableSessionTest covers this in the fast check
     void aDelayThatPassedWhileTheBrokerWasDownIsOverAtTheStart() throws IOException {
         begin();
         lose(v5("a", 3_600, will().delay(1)));
@@ -50,6 +51,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // long waits; ExpiryRestartTest covers this in the fast check
     void aDelayGoesOnOverKillsAndIsNotCutShort() throws IOException {
         begin();
         long lost = System.nanoTime();
@@ -81,6 +83,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // long waits; DurableWillTest covers this in the fast check
     void theEndOfTheSessionIsTheLatestMomentForItsWill() throws IOException {
         begin();
         lose(v5("a", 1, will().delay(3_600)));
@@ -109,6 +112,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // long waits; DurableSessionTest covers this in the fast check
     void whoSaidGoodByeHasNoWillAfterAKill() throws IOException {
         begin();
         RawClient polite = RawClient.connect(broker.port());

@@ -219,7 +219,10 @@ public final class RawClient implements AutoCloseable {
     /** Completes the handshake for a delivery; what comes meanwhile is kept. */
     public void acknowledge(Received publish) {
         int id = publish.packetId();
-        if (publish.qos() == 1) {
+        if (publish.type() == Type.PUBREL) {
+            // Resent to a resumed session; its flags read like QoS 1.
+            send(AckPacket.pubcomp(id));
+        } else if (publish.qos() == 1) {
             send(AckPacket.puback(id));
         } else if (publish.qos() == 2) {
             send(AckPacket.pubrec(id));

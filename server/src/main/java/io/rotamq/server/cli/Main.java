@@ -79,8 +79,10 @@ public final class Main implements Callable<Integer> {
     int run(Surroundings surroundings, String... arguments) {
         CommandLine commandLine = new CommandLine(this);
         commandLine.addSubcommand(new StartCommand(starter, stopSignal, surroundings));
-// Commands are built by reflection, which would delay every start of the broker.
-if (arguments.length == 0 || !arguments[0].equals("start")) { addOtherCommands(commandLine, surroundings); }
+        // Commands are built by reflection, which would delay every start of the broker.
+        if (arguments.length == 0 || !arguments[0].equals("start")) {
+            addOtherCommands(commandLine, surroundings);
+        }
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setOut(surroundings.out());
@@ -100,7 +102,7 @@ if (arguments.length == 0 || !arguments[0].equals("start")) { addOtherCommands(c
         return commandLine.execute(arguments);
     }
 
-private static void addOtherCommands(CommandLine commandLine, Surroundings surroundings) {
+    private static void addOtherCommands(CommandLine commandLine, Surroundings surroundings) {
         commandLine.addSubcommand(ConfigCommand.commandLine(surroundings));
         commandLine.addSubcommand(new PasswdCommand(surroundings));
         commandLine.addSubcommand(GroupsCommand.commandLine(surroundings));
@@ -112,7 +114,7 @@ private static void addOtherCommands(CommandLine commandLine, Surroundings surro
         commandLine.addSubcommand(new QualifyCommand());
         commandLine.addSubcommand(new ShowVersion());
         commandLine.addSubcommand(new Help());
-}
+    }
 
     /** Without a subcommand there is nothing to do. */
     @Override
