@@ -24,15 +24,16 @@ public final class TopicName implements Comparable<TopicName> {
     private final byte[] utf8;
     private final int hash;
 
-/** Asked for with every publish, while decoded names are reused. */
-private final boolean controlCharacters;
+    /** Asked for with every publish, while decoded names are reused. */
+    private final boolean controlCharacters;
 
     /** Made on first use; benign race, since strings are immutable and equal. */
     private @Nullable String text;
 
     private TopicName(byte[] utf8, int hash) {
         this.utf8 = utf8;
-        this.hash = hash; this.controlCharacters = ControlCharacters.occurIn(utf8, 0, utf8.length);
+        this.hash = hash;
+        this.controlCharacters = ControlCharacters.occurIn(utf8, 0, utf8.length);
     }
 
     /**
