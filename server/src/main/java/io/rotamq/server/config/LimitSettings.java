@@ -79,10 +79,8 @@ public record LimitSettings(
                     "limits.memory",
                     Quantities.sizeOrShareOfHeap(MIB, 1024 * GIB),
                     "40%",
-                    "Messages held in all queues, backlogs and windows together."
-                            + " When it is nearly used up, publishes of QoS 1 and 2 that a"
-                            + " share group would have to hold are refused and counted (MQTT 5"
-                            + " publishers see 0x97); when it is, queues take no more.");
+                    "Messages held in all queues, backlogs and windows together. Each group and"
+                            + " session gets a [quota](operations.md#memory) of it.");
     static final Setting<Long> OUTBOUND_BUFFER =
             Setting.of(
                     "limits.outbound-buffer",
