@@ -1,7 +1,9 @@
 package io.rotamq.core;
 
 import io.rotamq.core.port.Waker;
+import io.rotamq.core.strategy.Message;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
 /**
@@ -14,8 +16,16 @@ final class Mailbox {
 
     private static final int CHUNK = 256;
 
+    /**
+     * Smaller messages are bounded by the entry limit alone, which spares them an atomic update.
+     */
+    private static final long LARGE = 1_024;
+
+    private static final long MAXIMUM_BYTES = 16L << 20;
+
     private final MpscUnboundedArrayQueue<Object> queue = new MpscUnboundedArrayQueue<>(CHUNK);
     private final AtomicBoolean awake = new AtomicBoolean();
+    private final AtomicLong bytes = new AtomicLong();
     private final Waker waker;
     private final int index;
 
@@ -30,6 +40,7 @@ final class Mailbox {
     }
 
     void post(Object entry) {
+        account(entry, 1);
         queue.offer(entry);
         wake();
     }
@@ -43,6 +54,7 @@ final class Mailbox {
                 if (entry == null) {
                     return;
                 }
+                account(entry, -1);
                 reader.read(entry);
             }
         } finally {
@@ -59,8 +71,22 @@ final class Mailbox {
             if (entry == null) {
                 return;
             }
+            account(entry, -1);
             reader.read(entry);
         }
+    }
+
+    /** Deliveries are charged to no memory budget while they are here. */
+    private void account(Object entry, int sign) {
+        Object content = entry instanceof Task.Deliver deliver ? deliver.message() : entry;
+        if (content instanceof Message message && message.size() >= LARGE) {
+            bytes.addAndGet((long) sign * message.size());
+        }
+    }
+
+    /** Whether it holds more entries than the limit, or too many bytes. */
+    boolean exceeds(int entries) {
+        return size() > entries || bytes.get() > MAXIMUM_BYTES;
     }
 
     boolean isEmpty() {

@@ -207,7 +207,7 @@ public final class Shard {
 
     /** Whether the mailbox is so full that other shards should stop reading their sockets. */
     public boolean isCongested() {
-        return mailbox.size() > node.settings().limits().mailbox()
+        return mailbox.exceeds(node.settings().limits().mailbox())
                 || node.streams().isCongested(index);
     }
 

@@ -189,4 +189,34 @@ class KeySharedStreamTest {
         assertThat(other.seen).hasSize(2);
         assertThat(stalled.seen).hasSize(55_000);
     }
+
+    @Test
+    void missingEmptyAndHugeKeysKeepTheirOrderAndBlockNoOther() {
+        StreamClient a = world.consumer("a", 10);
+        StreamClient device = world.connect("device", 1, 0);
+        String[] topics = {"orders", "orders/", "orders/" + "k".repeat(65_000), "orders/k"};
+        for (int i = 0; i < 2 * topics.length; i++) {
+            device.publish(topics[i % 4], world.next("t" + i % 4), 1, -1);
+        }
+        world.settle();
+        assertThat(a.payloads()).containsExactlyInAnyOrder("t0:0", "t1:0", "t2:0", "t3:0");
+
+        a.work();
+
+        assertThat(a.seen).hasSize(8);
+        assertThat(world.status().lag()).isZero();
+    }
+
+    @Test
+    void aConsumerWithoutCreditStopsOnlyItsOwnKeys() {
+        StreamClient stalled = world.consumer("stalled", 1);
+        StreamClient a = world.worker("a");
+        world.publish(10, StreamWorld.keys(1_000));
+        int received = a.seen.size();
+
+        stalled.work();
+
+        assertThat(a.seen).hasSize(received).hasSizeBetween(4_000, 6_000);
+        assertThat(stalled.seen).hasSize(10_000 - received);
+    }
 }
