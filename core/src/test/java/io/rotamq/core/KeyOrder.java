@@ -1,11 +1,14 @@
 package io.rotamq.core;
 
 import io.rotamq.core.ModelSession.ModelSubscription;
+import io.rotamq.core.session.SessionInsight;
 import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.Publish;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * What {@code key_shared} promises: in the whole group one unacknowledged message per key at any
@@ -170,8 +173,9 @@ final class KeyOrder {
         for (Obligation other : open(group)) {
             Exchange holder = other.holder;
             if (other != obligation
-                    && holder != null
-                    && !holder.session.core.isOnline()
+                    && (holder == null
+                            ? awaitedItsCommit(other, group)
+                            : !holder.session.core.isOnline())
                     && regime.key(other.message).equals(key)) {
                 return true;
             }
@@ -179,6 +183,17 @@ final class KeyOrder {
         // Or it is kept for a member, and so does not show.
         return simulation.sessions.stream()
                 .anyMatch(s -> !s.core.isOnline() && s.core.queued() > 0);
+    }
+
+    /** A QoS 2 delivery binds its session before the PUBLISH is sent, which follows a commit. */
+    private boolean awaitedItsCommit(Obligation obligation, Group group) {
+        Predicate<Publish> same =
+                publish -> Published.numberOf(publish) == obligation.message.number;
+        return simulation.sessions.stream()
+                .anyMatch(
+                        s ->
+                                !s.core.isOnline()
+                                        && SessionInsight.hasQos2InFlight(s.core, group, same));
     }
 
     /** Whether somebody is there who may be given the key. */
