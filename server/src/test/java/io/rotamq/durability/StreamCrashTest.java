@@ -100,7 +100,8 @@ class StreamCrashTest {
             streams(broker, "create jobs --topic jobs/#");
             streams(broker, "subscribe jobs g");
             client.publish("jobs/a", "before", 1);
-            disk.fill(60);
+            // Far enough below the reserve that releasing the preallocated log does not restore it.
+            disk.fill(40);
             await().atMost(RawClient.PATIENCE)
                     .until(() -> admin.ready().text().startsWith("degraded"));
 
