@@ -52,7 +52,7 @@ final class RemoteDeliveries {
 
     private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
 
-    /** The unanswered deliveries to one peer. */
+    /** The unanswered deliveries to one peer, by {@link Ids#key}. */
     private static final class PeerQueue {
         final Map<Long, ToMember> recent = new LinkedHashMap<>();
 
@@ -206,7 +206,7 @@ final class RemoteDeliveries {
                 && link.send(session.node(), frame(delivery)) == Link.Sent.QUEUED) {
             home.meter().count(Counter.CLUSTER_DIRECTED);
             delivery.incarnation = session.peer().incarnation();
-            queue.recent.put(delivery.id, delivery);
+            queue.recent.put(Ids.key(delivery.id), delivery);
         } else {
             session.pause(delivery.view);
             outcomes.redispatch(delivery);
@@ -286,8 +286,8 @@ final class RemoteDeliveries {
     /** False if the delivery is unknown. */
     boolean answered(Peer peer, Frame.Answer answer, long order) {
         PeerQueue queue = queue(peer);
-        ToMember known = queue.recent.remove(answer.id());
-        ToMember delivery = known == null ? queue.doubtful.remove(answer.id()) : known;
+        ToMember known = queue.recent.remove(Ids.key(answer.id()));
+        ToMember delivery = known == null ? queue.doubtful.remove(Ids.key(answer.id())) : known;
         if (delivery == null) {
             return false;
         }
@@ -337,7 +337,7 @@ final class RemoteDeliveries {
     private void unanswered(PeerQueue queue, ToMember delivery) {
         if (outcomes.unanswered(delivery)) {
             delivery.sentAt = home.now();
-            queue.doubtful.put(delivery.id, delivery);
+            queue.doubtful.put(Ids.key(delivery.id), delivery);
         }
     }
 
@@ -357,7 +357,7 @@ final class RemoteDeliveries {
         queue.up = true;
         for (ToMember delivery : new ArrayList<>(queue.doubtful.values())) {
             if (delivery.incarnation != incarnation) {
-                queue.doubtful.remove(delivery.id);
+                queue.doubtful.remove(Ids.key(delivery.id));
                 lost(delivery);
             } else {
                 link.send(peer.name(), frame(delivery));

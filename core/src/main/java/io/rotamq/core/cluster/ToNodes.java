@@ -161,7 +161,7 @@ final class ToNodes {
                 && course.open.size() < Ids.MOST_OPEN
                 && !course.queued.element().awaitsPublish(home.index())) {
             ToNode next = course.queued.remove();
-            course.open.put(next.id, next);
+            course.open.put(Ids.key(next.id), next);
             course.stalled = course.stalled || !transmit(next);
         }
     }
@@ -215,7 +215,7 @@ final class ToNodes {
             enqueue(course, departure);
             return;
         }
-        course.open.put(departure.id, departure);
+        course.open.put(Ids.key(departure.id), departure);
         if (course.up) {
             passages.departs(departure, now);
             course.stalled = course.stalled || !transmit(departure);
@@ -250,7 +250,7 @@ final class ToNodes {
     /** False if nothing like that is on its way. */
     boolean answered(Peer peer, Frame.Answer answer) {
         Course course = course(peer);
-        ToNode departure = course.open.remove(answer.id());
+        ToNode departure = course.open.remove(Ids.key(answer.id()));
         if (departure == null) {
             return false;
         }

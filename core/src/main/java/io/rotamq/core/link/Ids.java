@@ -33,6 +33,11 @@ public final class Ids {
         return (int) (id & SHARDS - 1);
     }
 
+    /** A distinct key for hash tables, in which one shard's identifiers would all collide. */
+    public static long key(long id) {
+        return Long.rotateRight(id, SHARD_BITS);
+    }
+
     public static long count(long id) {
         return (id & (1L << PROCESS_SHIFT) - 1) >>> SHARD_BITS;
     }
