@@ -57,7 +57,9 @@ public final class TraceSelector {
     }
 
     boolean acceptsClient(@Nullable String id) {
-        return client == null || client.equals(id);
+        // Strings cache their hash, so most mismatches are found without reading their bytes.
+        return client == null
+                || (id != null && id.hashCode() == client.hashCode() && id.equals(client));
     }
 
     boolean acceptsTopic(TopicName topic) {
