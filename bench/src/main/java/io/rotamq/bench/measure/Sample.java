@@ -5,6 +5,7 @@ import io.rotamq.tools.bench.report.MessageResult;
 import io.rotamq.tools.bench.report.Result;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * One run of {@code rotamq bench} with what it cost the broker. An operation is a delivery or a
@@ -42,5 +43,12 @@ public record Sample(Result result, Usage usage) {
         return result instanceof ConnectionResult opened
                 ? opened.connections()
                 : messages().throughput().delivered();
+    }
+
+    /** The median change of CPU between adjacent runs, in percent; pairing cancels slow drift. */
+    public static double cpuChange(List<Sample> without, List<Sample> with) {
+        return median(
+                IntStream.range(0, with.size()).boxed().toList(),
+                run -> 100 * (with.get(run).cpu() / without.get(run).cpu() - 1));
     }
 }

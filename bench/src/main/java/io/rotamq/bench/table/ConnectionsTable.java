@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 
 /** The cost of idle connections at 100,000, or the descriptor limit, and at a tenth of that. */
 final class ConnectionsTable implements Table {
+    /** A closed connection stays on the heap this long, which would inflate the baseline. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
     public void measure(Harness harness) throws IOException {
@@ -48,6 +50,7 @@ final class ConnectionsTable implements Table {
         List<Long> resident = new ArrayList<>();
         List<Double> memory = new ArrayList<>();
         awaitNoConnections(broker);
+        Wait.pause(CLOSE_TIMEOUT);
         Result held =
                 harness.run(
                         broker,

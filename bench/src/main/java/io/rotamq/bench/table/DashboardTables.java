@@ -55,7 +55,7 @@ final class DashboardTables {
             }
             double without = Sample.median(paused, Sample::cpu);
             double with = Sample.median(live, Sample::cpu);
-            harness.row("`" + load + "`", without, with, 100 * (with / without - 1));
+            harness.row("`" + load + "`", without, with, Sample.cpuChange(paused, live));
         }
     }
 

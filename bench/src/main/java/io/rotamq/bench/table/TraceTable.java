@@ -58,7 +58,7 @@ final class TraceTable implements Table {
                 Sample.median(on, Sample::rate),
                 cpuOn,
                 Sample.median(on, Sample::allocated),
-                String.format(Locale.ROOT, "%+.1f", 100 * (cpuOn / cpuOff - 1)),
+                String.format(Locale.ROOT, "%+.1f", Sample.cpuChange(off, on)),
                 traced.events);
     }
 

@@ -19,6 +19,9 @@ import java.util.regex.MatchResult;
 final class StreamSetup {
     static final int PARTITIONS = 4;
 
+    /** The default number of publishers and of consumers in {@code rotamq bench}. */
+    static final int CLIENTS = 8;
+
     private record Round(double rate, double cpu, double clientCpu) {}
 
     private StreamSetup() {}
@@ -56,7 +59,8 @@ final class StreamSetup {
     }
 
     /** Measures a rival with its own client, prints its row and kills it. */
-    static void addRival(Harness harness, String label, Rival rival, String client, String options)
+    static void addRival(
+            Harness harness, String label, Rival rival, String client, int clients, String options)
             throws IOException {
         // Kafka has far more code to compile than the others.
         int warmup = (int) Math.max(1, harness.warmupSeconds() * (rival.isJvm() ? 2.5 : 0.5));
@@ -68,8 +72,9 @@ final class StreamSetup {
                     harness.rivals()
                             .load(
                                     client,
-                                    "clients=8 window=100 size=128 keys=100000 partitions=%s port=%s phases=%s %s"
+                                    "clients=%s window=100 size=128 keys=100000 partitions=%s port=%s phases=%s %s"
                                             .formatted(
+                                                    clients,
                                                     PARTITIONS,
                                                     rival.address().port(),
                                                     phases,

@@ -23,7 +23,12 @@ public final class StreamsTable implements Table {
         node.wipe();
         if (harness.wantsRivals() && harness.wants("Periodic fsync")) {
             StreamSetup.addRival(
-                    harness, "Periodic fsync", harness.rivals().nats(1), "Nats", "replicas=1");
+                    harness,
+                    "Periodic fsync",
+                    harness.rivals().nats(1),
+                    "Nats",
+                    StreamSetup.CLIENTS,
+                    "replicas=1");
         }
         List<String> kafka = List.of("No fsync", "`flush.messages=1`");
         for (String label : kafka) {
@@ -33,6 +38,7 @@ public final class StreamsTable implements Table {
                         label,
                         harness.rivals().kafka(),
                         "Kafka",
+                        StreamSetup.CLIENTS,
                         "fsync=" + kafka.indexOf(label));
             }
         }
