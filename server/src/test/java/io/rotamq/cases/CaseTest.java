@@ -1,7 +1,6 @@
 package io.rotamq.cases;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -97,8 +96,6 @@ abstract class CaseTest {
     }
 
     static void nothingMoreAt(RawClient... clients) {
-        for (RawClient client : clients) {
-            assertThat(client.poll(QUIET)).as("what came too much").isNull();
-        }
+        Await.silence(QUIET, clients);
     }
 }

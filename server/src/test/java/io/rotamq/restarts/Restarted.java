@@ -2,6 +2,7 @@ package io.rotamq.restarts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -195,9 +196,7 @@ abstract class Restarted {
     }
 
     static void nothingMoreAt(RawClient... some) {
-        for (RawClient client : some) {
-            assertThat(client.poll(QUIET)).as("what came too much").isNull();
-        }
+        Await.silence(QUIET, some);
     }
 
     /** What the client acknowledged is in the store: the SUBACK does not come before. */

@@ -48,10 +48,7 @@ final class Payloads {
 
     /** Nothing comes to any of these clients any more. */
     static void nothingMoreAt(RawClient... clients) {
-        for (RawClient client : clients) {
-            Received packet = client.poll(QUIET);
-            assertThat(packet).as("what came too much").isNull();
-        }
+        Await.silence(QUIET, clients);
     }
 
     /** All of these together received each payload exactly once. */

@@ -1,5 +1,6 @@
 package io.rotamq.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -16,5 +17,14 @@ public final class Await {
         await().atMost(interval.plusSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> System.nanoTime() - start >= interval.toNanos());
+    }
+
+    /** Asserts that none of the clients gets a packet within one shared interval. */
+    public static void silence(Duration interval, RawClient... clients) {
+        for (int i = 0; i < clients.length; i++) {
+            // What came while the first one waited is in the others' sockets.
+            Duration wait = i == 0 ? interval : Duration.ofMillis(20);
+            assertThat(clients[i].poll(wait)).as("an unexpected packet").isNull();
+        }
     }
 }

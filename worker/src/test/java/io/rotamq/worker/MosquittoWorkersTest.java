@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MosquittoWorkersTest extends BrokerContract {
@@ -24,5 +26,14 @@ class MosquittoWorkersTest extends BrokerContract {
     @Override
     protected int port() {
         return broker.port;
+    }
+
+    /** The fast check runs it against RotaMQ. */
+    @Override
+    @Test
+    @Tag("full")
+    protected void fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder()
+            throws Exception {
+        super.fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** {@link SeveralNodesTest} with replicated stores and lost machines; it takes the same options. */
 class NodeLossTest {
@@ -16,6 +17,7 @@ class NodeLossTest {
     private static final int STEPS = Integer.getInteger("sim.steps", 500);
 
     @Test
+    @Timeout(900) // the seeds of the full check take minutes
     void losesNoSessionAndNoAcknowledgedMessage() {
         long receptions =
                 LongStream.range(FIRST, FIRST + SEEDS)

@@ -111,9 +111,12 @@ class RunningRulesTest {
 
     @Test
     void areBoundedInNumber() throws Exception {
-        for (int i = 0; i < 1_000; i++) {
-            set(Map.of("share", "g" + i, "strategy", "sticky"));
+        List<SharingRule> earlier = new ArrayList<>();
+        for (int i = 0; i < 999; i++) {
+            earlier.add(SharingRule.running(Map.of("share", "g" + i, "strategy", "sticky")));
         }
+        rules = rules.replaced(earlier);
+        set(Map.of("share", "the-last", "strategy", "sticky"));
 
         assertThatThrownBy(() -> set(Map.of("share", "one-more", "strategy", "sticky")))
                 .isInstanceOf(ConfigurationException.class)
