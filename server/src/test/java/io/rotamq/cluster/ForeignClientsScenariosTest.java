@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that somebody else wrote, on three nodes. */
 @Timeout(240)
@@ -100,7 +100,7 @@ class ForeignClientsScenariosTest {
      * again; so it gets QoS 1.
      */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("clientKinds")
+    @EnumSource
     @DisplayName("a client with a session goes from node to node and misses nothing")
     void missesNothingOnItsWayFromNodeToNode(Kind kind) {
         int qos = kind.subscribesAnew() ? 1 : 2;
@@ -130,13 +130,6 @@ class ForeignClientsScenariosTest {
                 }
             }
         }
-    }
-
-    /** The fast check takes each library once, and each protocol version twice. */
-    static List<Kind> clientKinds() {
-        return Boolean.getBoolean("rotamq.full")
-                ? List.of(Kind.values())
-                : List.of(Kind.HIVEMQ_5, Kind.PAHO_3, Kind.MOSQUITTO_5, Kind.MQTT_JS_3);
     }
 
     private void subscribe(ForeignClient client, int qos) {

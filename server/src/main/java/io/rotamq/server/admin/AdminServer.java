@@ -77,6 +77,7 @@ public final class AdminServer {
                                         .build())
                         .routing(
                                 HttpRouting.builder()
+                                        .addFilter(new ConnectionCloseFilter())
                                         .addFilter(this::logRefusal)
                                         .any(this::handle));
         if (tls != null) {

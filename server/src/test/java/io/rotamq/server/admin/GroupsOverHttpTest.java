@@ -416,6 +416,33 @@ class GroupsOverHttpTest {
                 .isEqualTo(status == 200 ? "random" : "round_robin_per_group");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "GET /health/live, '', 200, live",
+        "GET /metrics, '', 200, rotamq_",
+        "GET /api/v1/nothing, '', 404, no such route",
+        "PUT /sharing/rules, '{\"strategy\": \"random\"}', 200, groups"
+    })
+    void closesAfterTheWholeResponseWhenAskedTo(String line, String body, int status, String text)
+            throws IOException {
+        int port = URI.create(admin.url()).getPort();
+        String request =
+                line
+                        + " HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n"
+                        + "Content-Type: application/json\r\nContent-Length: "
+                        + body.length()
+                        + "\r\n\r\n"
+                        + body;
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 " + status + " ")
+                    .contains(text);
+        }
+    }
+
     /** By hand: the library does not let a test choose its Host. */
     private String statusLine(String request) throws IOException {
         int port = URI.create(admin.url()).getPort();
