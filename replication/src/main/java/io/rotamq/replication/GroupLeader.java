@@ -9,6 +9,7 @@ import io.rotamq.replication.raft.StorePhase;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class GroupLeader {
     private Interval transferBackoff = new Interval(Duration.ZERO);
     private final Interval changeBackoff = new Interval(Duration.ofSeconds(1));
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
+    private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
     private Set<String> requestedVoters = Set.of();
     private boolean resigning;
 
@@ -70,7 +72,7 @@ final class GroupLeader {
         replica.setFollowerFreeBytes(full ? 0 : Long.MAX_VALUE);
         // Read first: a configuration from before the end of a change would be outdated.
         boolean changing = !change.isDone();
-        if (hasLostAppender(changing)) {
+        if (hasLostAppender(changing) || hasStalledChange(changing)) {
             LOG.warn(
                     "Stepping down as leader of {}, to resume replication to all its replicas",
                     group.name());
@@ -110,6 +112,24 @@ final class GroupLeader {
             return false;
         }
         return appendersComplete.tryRestart();
+    }
+
+    /**
+     * Ratis learns that a new peer has caught up only from its reply to an append. If that was lost
+     * and the log is idle, the change never ends; a new term appends an entry.
+     */
+    private boolean hasStalledChange(boolean changing) {
+        if (changing) {
+            Set<String> added = new HashSet<>(requestedVoters);
+            added.removeAll(replica.configuration().voters());
+            Map<String, Long> lag = replica.lag();
+            if (!added.isEmpty()
+                    && added.stream().allMatch(peer -> lag.getOrDefault(peer, 1L) == 0)) {
+                return changeProgress.tryRestart();
+            }
+        }
+        changeProgress.restart();
+        return false;
     }
 
     private boolean isTransferring() {
@@ -168,6 +188,7 @@ final class GroupLeader {
                     next.stream().map(PeerRecord::nodeOf).sorted().toList());
             requestedVoters = next;
             appendersComplete.restart();
+            changeProgress.restart();
             change = replica.reconfigure(next);
         }
     }
