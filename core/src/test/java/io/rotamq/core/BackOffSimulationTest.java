@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The whole core with delayed retries, which negative seeds switch on. */
 class BackOffSimulationTest {
     private static final int SEEDS =
-            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 900 : 150);
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 900 : 60);
 
     @Test
     void backOffKeepsOrderAndLosesNothing() {

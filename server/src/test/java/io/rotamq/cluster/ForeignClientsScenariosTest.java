@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that somebody else wrote, on three nodes. */
 @Timeout(240)
+@Tag("full") // the fast check has ForeignClientsTest and SessionScenariosTest
 class ForeignClientsScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -145,6 +145,7 @@ class LossScenariosTest {
     @Test
     @Tag("C125")
     @DisplayName("clients of a killed node are served elsewhere within two seconds")
+    @Tag("full") // the fast check pauses the node instead
     void servesTheClientsOfAKilledNode() {
         List<ConnectPacket> connects = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -207,6 +208,7 @@ class LossScenariosTest {
     @Test
     @Tag("C118")
     @DisplayName("C118: a node that was killed and started again takes part in its groups again")
+    @Tag("full") // RestartScenariosTest covers this in the fast check
     void takesPartAgainAfterARestart() {
         Consumer present = crew.member(nodes.n1, "g");
         crew.member(nodes.n3, "g");
@@ -234,6 +236,7 @@ class LossScenariosTest {
 
     @Test
     @DisplayName("the will of a client whose node is killed fires once in the cluster")
+    @Tag("full") // NodeLossScenariosTest covers this in the fast check
     void publishesTheWillOfAClientOfAKilledNode() {
         List<Consumer> watching = List.of(crew.plain(nodes.n1), crew.plain(nodes.n2));
         nodes.n3.client(ConnectPacket.v5(Fresh.id()).will(will("died")));

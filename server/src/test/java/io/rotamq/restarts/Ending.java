@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** How a broker ends before it is started again. */
@@ -32,6 +33,13 @@ enum Ending {
     /** The way of tests that do not care. */
     static Ending usual() {
         return ALWAYS_KILLED ? KILLED : STOPPED;
+    }
+
+    /**
+     * A kill costs a process per start; the fast check keeps one such test for each kind of state.
+     */
+    static List<Ending> killedOnlyInFullCheck() {
+        return Boolean.getBoolean("rotamq.full") ? List.of(values()) : List.of(usual());
     }
 
     Life start(Path data, String... settings) {

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What ends at a time goes on ageing while the broker is down. */
 class ExpiryRestartTest extends Restarted {
@@ -38,7 +38,7 @@ class ExpiryRestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C64")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void anExpiryThatDisconnectChangedIsTheOneThatCounts(Ending ending) {
         start(ending);
         RawClient shortened = client(lasting("shortened"));
@@ -106,7 +106,7 @@ class ExpiryRestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C66")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void messagesGoOnCountingTheirExpiryDown(Ending ending) {
         start(ending);
         subscriber(lasting("queue"), topic, 1).leave();
@@ -170,7 +170,7 @@ class ExpiryRestartTest extends Restarted {
     /** The delay goes on while the broker is down, and who is back in time is not mourned. */
     @ParameterizedTest
     @Tag("C60")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void aDelayedWillIsPublishedAfterTheRestartUnlessItsClientReturns(Ending ending) {
         start(ending);
         subscriber(lasting("watcher"), topic, 1).leave();

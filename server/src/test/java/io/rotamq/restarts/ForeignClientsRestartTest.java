@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clients that other people wrote, and a broker that restarts under them. */
 class ForeignClientsRestartTest extends Restarted {
@@ -48,7 +49,7 @@ class ForeignClientsRestartTest extends Restarted {
 
     /** What waited before the restart, and what is published before anybody is back. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void everyClientGetsWhatWaitedForItInOrderAndOnce(Ending ending) {
         start(ending);
         for (Kind kind : Kind.values()) {

@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Starts with very many subscriptions: what grows faster than their number does not come to an end.
@@ -50,7 +50,7 @@ class LoadRestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C164")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void veryManyFiltersBelowOneLevelAreThereAfterARestart(Ending ending) {
         int count = 100_000;
         start(ending, ROOM);

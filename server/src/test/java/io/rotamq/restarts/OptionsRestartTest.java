@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Everything that belongs to a session comes back with it. */
 class OptionsRestartTest extends Restarted {
@@ -100,7 +101,7 @@ class OptionsRestartTest extends Restarted {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void aQueuedMessageKeepsEveryPropertyAndLargePayloads(Ending ending) {
         start(ending);
         subscriber(lasting("s"), topic, 2).leave();

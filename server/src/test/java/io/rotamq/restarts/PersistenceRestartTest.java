@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What users lost elsewhere when a broker was stopped or killed and started again. */
 class PersistenceRestartTest extends Restarted {
@@ -21,7 +22,7 @@ class PersistenceRestartTest extends Restarted {
     /** The publisher is there as soon as the port is open, and its messages are not for nobody. */
     @ParameterizedTest
     @Tag("C107")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void restoredSessionsAndGroupsGetWhatIsPublishedBeforeTheyReturn(Ending ending) {
         start(ending);
         subscriber(lasting("plain"), topic, 1);
@@ -52,7 +53,7 @@ class PersistenceRestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C111")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void theQueueOfASessionIsThereInOrderWithItsPropertiesAfterTwoRestarts(Ending ending) {
         start(ending, "session.max-queued-messages=2000");
         subscriber(lasting("reader"), topic + "/+", 2).leave();

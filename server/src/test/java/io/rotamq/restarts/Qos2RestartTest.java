@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exactly once, in both directions, over a restart of the broker. */
@@ -111,7 +112,7 @@ class Qos2RestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C36")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void resendsOnReconnectWithDupInOrderAndAtNoOtherTime(Ending ending) {
         start(ending);
         RawClient two = subscriber(lasting("two"), topic, 2);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Retained messages over a restart of the broker. */
 class RetainedRestartTest extends Restarted {
@@ -135,7 +136,7 @@ class RetainedRestartTest extends Restarted {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void aRetainedMessageKeepsEveryProperty(Ending ending) {
         start(ending);
         publish(

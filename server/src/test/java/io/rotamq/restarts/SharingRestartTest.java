@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Offline members, takeover, expiry and replaced pools over a restart. */
 class SharingRestartTest extends Restarted {
@@ -30,7 +31,7 @@ class SharingRestartTest extends Restarted {
     }
 
     @ParameterizedTest(name = "skip: {0}")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void whoIsThereGetsWhatAnAbsentAndAStuckMemberCannotTake(Ending ending) {
         start(ending);
         member(lasting("a"));
@@ -187,7 +188,7 @@ class SharingRestartTest extends Restarted {
 
     @ParameterizedTest(name = "{0}")
     @Tag("C18")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void aConnectionThatTakesOverGetsWhatIsNotAcknowledged(Ending ending) {
         start(ending);
         RawClient a = member(lasting("a"));
@@ -233,7 +234,7 @@ class SharingRestartTest extends Restarted {
     }
 
     @ParameterizedTest(name = "{0}")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void aNewPoolGetsTheBacklogOfTheOldOne(Ending ending) {
         start(ending);
         RawClient old1 = member(lasting("old1"));

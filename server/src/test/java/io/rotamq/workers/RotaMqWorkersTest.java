@@ -4,6 +4,7 @@ import io.rotamq.testkit.TestBroker;
 import io.rotamq.worker.testkit.BrokerContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** The worker library against this broker. */
 class RotaMqWorkersTest extends BrokerContract {
@@ -22,5 +23,10 @@ class RotaMqWorkersTest extends BrokerContract {
     @Override
     protected int port() {
         return broker.port();
+    }
+
+    @Test
+    void fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder() throws Exception {
+        assertEffectsOnceAndInOrderThroughKills();
     }
 }

@@ -28,12 +28,9 @@ class MosquittoWorkersTest extends BrokerContract {
         return broker.port;
     }
 
-    /** The fast check runs it against RotaMQ. */
-    @Override
     @Test
     @Tag("full")
-    protected void fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder()
-            throws Exception {
-        super.fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder();
+    void fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder() throws Exception {
+        assertEffectsOnceAndInOrderThroughKills();
     }
 }

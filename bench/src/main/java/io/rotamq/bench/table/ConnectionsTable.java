@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** The cost of idle connections at 100,000, or the descriptor limit, and at a tenth of that. */
 final class ConnectionsTable implements Table {
     /** A closed connection stays on the heap this long, which would inflate the baseline. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     @Override
     public void measure(Harness harness) throws IOException {

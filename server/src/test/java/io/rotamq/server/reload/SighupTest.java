@@ -129,7 +129,7 @@ class SighupTest {
     }
 
     private void addUser(String file, String user) {
-        Cli.output("passwd", directory.resolve(file).toString(), user);
+        Cli.output("passwd", "--iterations=1000", directory.resolve(file).toString(), user);
     }
 
     private Certificate install(Certificate certificate) throws IOException {

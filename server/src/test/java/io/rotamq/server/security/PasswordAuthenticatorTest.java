@@ -30,7 +30,7 @@ class PasswordAuthenticatorTest {
     @BeforeEach
     void writeAUser() throws IOException {
         Path file = directory.resolve("users");
-        UsersFile.set(file, "alice", "secret".getBytes(UTF_8));
+        UsersFile.set(file, "alice", "secret".getBytes(UTF_8), 1_000);
         users = Users.open(file);
     }
 

@@ -44,7 +44,7 @@ class SecuredBrokerTest {
 
     @BeforeEach
     void start() throws Exception {
-        UsersFile.set(directory.resolve("users"), "alice", "wonderland".getBytes(UTF_8));
+        UsersFile.set(directory.resolve("users"), "alice", "wonderland".getBytes(UTF_8), 1_000);
         broker = start(RULES);
     }
 
@@ -144,7 +144,7 @@ class SecuredBrokerTest {
     void noticesANewUserWhileItRuns() throws Exception {
         assertThat(connect(5, "a", "admin", "root").code()).isEqualTo(0x86);
 
-        UsersFile.set(directory.resolve("users"), "admin", "root".getBytes(UTF_8));
+        UsersFile.set(directory.resolve("users"), "admin", "root".getBytes(UTF_8), 1_000);
 
         assertThat(connect(5, "a", "admin", "root").code()).isZero();
     }

@@ -25,7 +25,7 @@ class UsersTest {
     @BeforeEach
     void writeAUser() throws IOException {
         file = directory.resolve("users");
-        UsersFile.set(file, "ali:ce", RIGHT);
+        UsersFile.set(file, "ali:ce", RIGHT, 1_000);
     }
 
     @Test
@@ -56,7 +56,7 @@ class UsersTest {
         Users users = Users.open(file);
         users.verify("ali:ce", RIGHT);
 
-        UsersFile.set(file, "ali:ce", WRONG);
+        UsersFile.set(file, "ali:ce", WRONG, 1_000);
         Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
         users.verify("ali:ce", WRONG);
 
@@ -84,7 +84,7 @@ class UsersTest {
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) i;
         }
-        UsersFile.set(file, "binary", bytes);
+        UsersFile.set(file, "binary", bytes, 1_000);
         Users users = Users.open(file);
 
         users.verify("binary", bytes);

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The S3 adapter against a real server. */
+@Tag("full") // ColdStreamsTest uses a real S3 server in the fast check
 class SeaweedFsTest extends ObjectStoreContract {
     @TempDir static Path directory;
     private static @Nullable SeaweedFs server;

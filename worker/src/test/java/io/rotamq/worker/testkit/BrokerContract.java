@@ -87,9 +87,8 @@ public abstract class BrokerContract {
         return Worker.builder(adapter.to(port()), topic + index);
     }
 
-    @Test
-    protected void fourProcessesThatAreKilledRepeatedlyApplyEveryRecordOnceAndInOrder()
-            throws Exception {
+    /** Slow, so each subclass decides in which check it runs. */
+    protected void assertEffectsOnceAndInOrderThroughKills() throws Exception {
         String url = Postgres.shared().newSchema();
         List<Process> workers = new ArrayList<>();
         try (Connection database = DriverManager.getConnection(url);
