@@ -36,9 +36,7 @@ class MemoryIsolationTest {
                 Admin admin = broker.admin()) {
             abandon(broker, "gone", filter);
             RawClient device = broker.v4();
-            for (int id = 1; id <= 300; id++) {
-                device.publish(large("big", id));
-            }
+            fill(broker, device, "big", 300);
             device.publish("big", "newest", 1);
             RawClient worker = broker.v4();
             worker.subscribe("$share/pool/jobs", 1);
@@ -116,9 +114,7 @@ class MemoryIsolationTest {
             RawClient device = broker.v4();
             for (int i = 0; i < 5; i++) {
                 abandon(broker, "gone" + i, largeShare + "big/" + i);
-                for (int id = 1; id <= 120; id++) {
-                    device.publish(large("big/" + i, id));
-                }
+                fill(broker, device, "big/" + i, 120);
             }
             abandon(broker, "small", smallShare + "commands");
 
@@ -170,7 +166,7 @@ class MemoryIsolationTest {
                         .subscribe("stalled/" + i, 1);
             }
             for (int i = 0; i < 320; i++) {
-                publisher.publish(large("stalled/" + i % 16, 1));
+                fill(broker, publisher, "stalled/" + i % 16, 1);
             }
             RawClient worker = broker.v5();
             worker.subscribe("$share/pool/jobs", 1);
@@ -299,6 +295,14 @@ class MemoryIsolationTest {
         RawClient client = broker.client(ConnectPacket.v5(clientId).lasting(3_600));
         client.subscribe(filter, 1);
         client.leave();
+    }
+
+    /** Trimming is asynchronous, and a publisher that outruns a descheduled shard is refused. */
+    private static void fill(TestBroker broker, RawClient publisher, String topic, int count) {
+        for (int id = 1; id <= count; id++) {
+            publisher.publish(large(topic, id));
+            broker.awaitShards();
+        }
     }
 
     private static PublishPacket large(String topic, int id) {
