@@ -4,6 +4,7 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.CommitWatermark;
 import io.rotamq.storage.integrity.ManifestCheck;
+import io.rotamq.storage.integrity.RecyclableHeaders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,6 +93,11 @@ final class Database implements AutoCloseable {
                 checkColumns(path);
             }
             quarantine.prepare();
+            if (!premises.isNew()) {
+                for (Path log : RecyclableHeaders.affectedLogs(premises.database())) {
+                    RecyclableHeaders.invalidate(log);
+                }
+            }
             RocksDB rocks = RocksDB.open(tuning.database(), path, descriptors(tuning), handles);
             premises.complete();
             Database database = new Database(settings, premises, tuning, rocks, handles);

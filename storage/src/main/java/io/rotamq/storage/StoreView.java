@@ -3,6 +3,8 @@ package io.rotamq.storage;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Visitor;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.storage.integrity.ManifestCheck;
+import io.rotamq.storage.integrity.RecyclableHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +88,11 @@ public final class StoreView implements AutoCloseable {
                         "%s has format %d: start RotaMQ on it once, then look"
                                 .formatted(directory, version));
             }
+            if (!RecyclableHeaders.affectedLogs(Premises.database(directory)).isEmpty()) {
+                throw new StoreException(
+                        "%s has a torn or damaged write-ahead log: start RotaMQ on it once, then look"
+                                .formatted(directory));
+            }
         } catch (IOException e) {
             throw new StoreException("cannot use " + directory + ": " + e, e);
         }
@@ -93,8 +100,9 @@ public final class StoreView implements AutoCloseable {
         String path = Premises.database(directory).toString();
         for (int attempt = 1; ; attempt++) {
             try {
+                ManifestCheck.verify(Premises.database(directory));
                 return attempt(path);
-            } catch (RocksDBException e) {
+            } catch (IOException | RocksDBException e) {
                 if (attempt == ATTEMPTS) {
                     throw new StoreException(
                             "cannot look at %s while it changes, or it is damaged; look at a backup: %s"

@@ -12,11 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
@@ -25,6 +29,7 @@ import org.rocksdb.WriteBatch;
 /** A write-ahead log that was damaged after a crash. */
 class DamagedLogTest {
     private static final int WRITES = 20;
+    private static final int TYPE_OFFSET = 6;
 
     @TempDir private static Path crashed;
     @TempDir private Path directory;
@@ -81,6 +86,64 @@ class DamagedLogTest {
         assertThat(recover()).isEqualTo(DataLoss.NONE);
         assertThat(directory.resolve("recovering")).doesNotExist();
         assertThat(recover()).isEqualTo(DataLoss.NONE);
+    }
+
+    /** RocksDB loops forever on some types. */
+    @ParameterizedTest
+    @MethodSource("recordTypes")
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    void aTornTailOfAnyRecordTypeIsNoLoss(int type) throws IOException {
+        Files.write(copy(crashed, directory).getLast(), tornTail(type), StandardOpenOption.APPEND);
+        assertThat(recover()).isEqualTo(DataLoss.NONE);
+    }
+
+    static IntStream recordTypes() {
+        return Boolean.getBoolean("rotamq.full")
+                ? IntStream.range(0, 256)
+                : IntStream.of(4, 5, 6, 7, 8, 11, 131);
+    }
+
+    private static byte[] tornTail(int type) {
+        byte[] tail = new byte[200];
+        new Random(type).nextBytes(tail);
+        tail[TYPE_OFFSET] = (byte) type;
+        return tail;
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    void aRecyclableTypeInTheLogIsCountedAndKeptAsFound() throws IOException {
+        Path log = copy(crashed, directory).getLast();
+        byte[] bytes = withRecyclableSecondRecord(log);
+        assertThatThrownBy(() -> StoreView.open(directory))
+                .hasMessageContaining("damaged write-ahead log: start RotaMQ on it once");
+        assertThat(log).hasBinaryContent(bytes);
+
+        DataLoss loss = recover();
+
+        assertThat(loss.writes()).isEqualTo(WRITES - 1);
+        assertThat(loss.quarantined().getFirst().resolve(log.getFileName()))
+                .hasBinaryContent(bytes);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    void refusesAManifestWithARecyclableType() throws IOException {
+        copy(crashed, directory);
+        Path db = Premises.database(directory);
+        Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
+        Files.write(manifest, tornTail(5), StandardOpenOption.APPEND);
+        assertThatThrownBy(this::recover).hasMessageContaining("is damaged: restore a backup");
+        assertThatThrownBy(() -> StoreView.open(directory))
+                .hasMessageContaining("is damaged: restore a backup");
+    }
+
+    private static byte[] withRecyclableSecondRecord(Path log) throws IOException {
+        byte[] bytes = Files.readAllBytes(log);
+        int second = TYPE_OFFSET + 1 + Byte.toUnsignedInt(bytes[4]);
+        bytes[second + TYPE_OFFSET] ^= 4;
+        Files.write(log, bytes);
+        return bytes;
     }
 
     @Test
