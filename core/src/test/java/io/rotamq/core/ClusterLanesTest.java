@@ -34,6 +34,42 @@ class ClusterLanesTest {
         new Turmoil(seed).run();
     }
 
+    @Test
+    void aMessageInTransitSurvivesTheStopOfAnOwnerWithEmptyQueues() {
+        for (int before = 0; before < 6; before++) {
+            for (int after = 0; after < 6; after++) {
+                stopOwnerAround(before, after);
+            }
+        }
+    }
+
+    /** A stopping node's shards and link still run for a moment after its hand-over. */
+    private static void stopOwnerAround(int stepsBeforeStop, int stepsAfterHandOver) {
+        LanePool pool = new LanePool(1, "n1", "n2", "n3");
+        pool.member("n1", "worker");
+        String owner = pool.keeper();
+        assertThat(owner).isNotEqualTo("n1");
+        pool.publish("n1", "key", 1);
+        pool.settle();
+
+        pool.publish("n1", "key", 1);
+        pool.work(stepsBeforeStop);
+        ClusterWorld.Box box = pool.world.box(owner);
+        for (int polls = 0;
+                !List.of(box.shard(0).handOver(), box.shard(1).handOver())
+                        .equals(List.of(true, true));
+                polls++) {
+            assertThat(polls).isLessThan(100);
+            pool.pass(20);
+        }
+        pool.work(stepsAfterHandOver);
+        pool.world.kill(owner);
+
+        pool.pass(20_000);
+        pool.finish();
+        pool.allArrived();
+    }
+
     /** Nodes come and go in good order, and members with them. */
     private static final class Turmoil {
         private final Random random;

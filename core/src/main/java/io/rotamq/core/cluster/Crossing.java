@@ -37,6 +37,7 @@ public final class Crossing {
     private final Flushes flushes;
     private final TopicCache<Long> persistentPeers = new TopicCache<>();
     private long nextRefresh;
+    private boolean wasHandedOver;
 
     public Crossing(LocalShard home, Cluster cluster) {
         this.home = home;
@@ -107,9 +108,14 @@ public final class Crossing {
         deliveries.confirmed();
     }
 
-    /** See {@link ReplicatedNodes#retire}. */
+    /**
+     * See {@link ReplicatedNodes#retire}. A hand-over counts only on two polls in a row, because at
+     * the first a message may still be in a mailbox, and peers' messages may still be accepted.
+     */
     public boolean retire(boolean handedOver) {
-        return cluster.replicated().retire(home.index(), handedOver);
+        boolean confirmed = handedOver && wasHandedOver;
+        wasHandedOver = handedOver;
+        return cluster.replicated().retire(home.index(), confirmed);
     }
 
     void restoreForward(Peer peer, Message message, Keep keep) {

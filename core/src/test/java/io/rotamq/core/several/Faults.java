@@ -248,7 +248,7 @@ final class Faults {
         for (int i = 0; i < host.node().shards(); i++) {
             done &= host.node().shard(i).handOver();
         }
-        if (!begins && (done || world.now() > now.deadline())) {
+        if (done || (!begins && world.now() > now.deadline())) {
             boolean complete = done;
             world.log(() -> host + " has stopped" + (complete ? "" : ", not all went over"));
             if (!done || Objects.requireNonNull(host.node().cluster()).isLast()) {
