@@ -34,12 +34,14 @@ public final class SessionState {
     private final Session session;
     private final SessionPort port;
     private final Tracer tracer;
+    private final int clientHash;
     private SessionRecord record;
 
     SessionState(Session session, SessionPort port, SubscriptionBook subscriptions) {
         this.session = session;
         this.port = port;
         this.tracer = port.meter().tracer();
+        this.clientHash = session.clientId().hashCode();
         this.subscriptions = subscriptions;
         this.inflight = new Inflight(port.memory());
         this.queue = new SendQueue(port.settings().sessions(), port.memory());
@@ -165,7 +167,7 @@ public final class SessionState {
 
     /** Whether a trace may want this session's events about the message. */
     boolean isTraced(Message message) {
-        return tracer.watches(message, session.clientId());
+        return tracer.mayWatch(message, clientHash) && tracer.watches(message, session.clientId());
     }
 
     SessionTrace trace(Message message, Grant grant, @Nullable Member member) {

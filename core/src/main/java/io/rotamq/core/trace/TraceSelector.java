@@ -3,11 +3,13 @@ package io.rotamq.core.trace;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Selects events by client, topic filter and group. Every criterion that is set must hold. */
 public final class TraceSelector {
     private final @Nullable String client;
+    private final int clientHash;
     private final @Nullable TopicFilter filter;
 
     /** A group's full name, or the prefix of all groups with one share name. */
@@ -25,6 +27,7 @@ public final class TraceSelector {
             throw new IllegalArgumentException("name a client, a filter or a group to trace");
         }
         this.client = client;
+        this.clientHash = Objects.hashCode(client);
         this.filter = filter == null ? null : parseFilter(filter);
         SubscriptionFilter full = group == null ? null : SubscriptionFilter.parse(group);
         if (full != null && full.isShared()) {
@@ -58,8 +61,11 @@ public final class TraceSelector {
 
     boolean acceptsClient(@Nullable String id) {
         // Strings cache their hash, so most mismatches are found without reading their bytes.
-        return client == null
-                || (id != null && id.hashCode() == client.hashCode() && id.equals(client));
+        return client == null || (id != null && id.hashCode() == clientHash && id.equals(client));
+    }
+
+    boolean mayAcceptClient(int hash) {
+        return client == null || hash == clientHash;
     }
 
     boolean acceptsTopic(TopicName topic) {

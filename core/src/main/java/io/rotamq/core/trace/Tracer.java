@@ -44,7 +44,26 @@ public final class Tracer {
                 && anyWatches(all, message.publish().topic(), message.publisherId(), client);
     }
 
-    /** The same for a record of a stream. */
+    /**
+     * A filter before {@link #watches}. It does not read the recipient's identifier, which in a
+     * fan-out would be a cache miss per delivery.
+     */
+    public boolean mayWatch(TracedMessage message, int clientHash) {
+        Trace[] all = running;
+        if (all == null) {
+            return false;
+        }
+        for (Trace trace : all) {
+            TraceSelector selector = trace.selector();
+            if (selector.mayAcceptClient(clientHash)
+                    || selector.acceptsClient(message.publisherId())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** As {@link #watches(TracedMessage, String)}, for a record of a stream. */
     public boolean watches(TopicName topic, String client) {
         Trace[] all = running;
         return all != null && anyWatches(all, topic, null, client);
