@@ -125,6 +125,7 @@ class KilledWillsTest {
     }
 
     @Test
+    @Tag("full") // a variant of the test above
     void aRetainedWillStaysAndIsNotPublishedAgain() throws IOException {
         begin();
         lose(v5("a", 3_600, will().retain()));

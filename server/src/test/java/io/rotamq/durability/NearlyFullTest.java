@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,8 +54,14 @@ class NearlyFullTest {
     }
 
     @Test
-    void refusesWhatWouldHaveToBeStoredAndServesTheRest() throws IOException {
+    void refusesAndReportsWhatWouldHaveToBeStored() throws IOException {
         startWithoutRoom();
+        saysSoInHealthAndMetrics();
+        disconnectsAnMqtt3Publisher();
+        refusesStorageAndServesTheRest();
+    }
+
+    private void refusesStorageAndServesTheRest() {
         RawClient publisher = connect(ConnectPacket.v5("publisher"));
         RawClient canary = connect(ConnectPacket.v5("canary"));
         canary.subscribe("canary", 2);
@@ -77,18 +84,14 @@ class NearlyFullTest {
         }
     }
 
-    @Test
-    void anOlderPublisherIsDisconnectedRatherThanLiedTo() throws IOException {
-        startWithoutRoom();
+    private void disconnectsAnMqtt3Publisher() {
         RawClient old = connect(ConnectPacket.v4("old"));
         old.send(PublishPacket.of("jobs", "x").qos(1, 1));
         old.expectClosed();
     }
 
-    @Test
-    void saysSoInHealthAndMetrics() throws IOException {
-        startWithoutRoom();
-        RawClient publisher = connect(ConnectPacket.v5("publisher"));
+    private void saysSoInHealthAndMetrics() {
+        RawClient publisher = connect(ConnectPacket.v5("counted"));
         double before = admin.metric("rotamq_messages_dropped_total{reason=\"storage\"}");
         code(publisher, "jobs", 1);
 
@@ -103,6 +106,7 @@ class NearlyFullTest {
     }
 
     @Test
+    @Tag("full") // four starts; the next test also kills a nearly full broker
     void losesNothingWhenItIsKilledMeanwhile() throws IOException {
         startWithoutRoom();
         RawClient reader = connect(READER);

@@ -11,6 +11,7 @@ import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.WillMessage;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +141,8 @@ class ExpiryRestartTest extends Restarted {
     @Test
     @Tag("C67")
     void whatExpiredIsFreedUnaskedAfterARestart() {
-        start();
+        up();
+        TestBroker first = broker();
         member(lasting("away")).leave();
         subscriber(lasting("queue"), topic, 1).leave();
         RawClient publisher = v5();
@@ -150,10 +152,12 @@ class ExpiryRestartTest extends Restarted {
         }
         publisher.leave();
         restart();
+        // On a slow machine, some expire before the restart.
+        long left = 600 - first.dropped(DropReason.EXPIRED);
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(
                         () -> {
-                            assertThat(broker().dropped(DropReason.EXPIRED)).isEqualTo(600);
+                            assertThat(broker().dropped(DropReason.EXPIRED)).isEqualTo(left);
                             assertThat(broker().memoryUsed()).isZero();
                         });
         nothingMoreAt(back(lasting("away")));

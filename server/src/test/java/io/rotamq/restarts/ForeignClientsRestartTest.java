@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -99,6 +100,7 @@ class ForeignClientsRestartTest extends Restarted {
 
     /** A replaced pool, with several kinds of clients. */
     @Test
+    @Tag("full") // SharingRestartTest covers this with raw clients
     void aNewPoolOfOtherClientsGetsWhatTheOldOneLeftBehind() {
         start(Ending.KILLED);
         for (Kind kind : List.of(Kind.PAHO_5, Kind.PAHO_3, Kind.MOSQUITTO_5)) {

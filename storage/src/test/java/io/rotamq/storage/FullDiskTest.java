@@ -75,6 +75,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("full") // NearlyFullTest covers this in the fast check
     void getsItsOwnSpaceBackWhenWhatItHasIsDeleted() throws IOException {
         try (RocksDbStore store = open(64L * MIB)) {
             int written = 0;

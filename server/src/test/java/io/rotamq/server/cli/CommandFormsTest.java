@@ -149,7 +149,7 @@ class CommandFormsTest {
                 + " etc/users",
         "etc, config show --set=security.users-file=etc/users, 2, cannot read etc/users: permission"
                 + " denied",
-        "etc/users, passwd etc/users alice, 1, permission denied"
+        "etc/users, passwd --iterations=1000 etc/users alice, 1, permission denied"
     })
     void anUnreadableUsersFileIsReportedAsSuch(
             String locked, String command, int status, String cause) throws Exception {

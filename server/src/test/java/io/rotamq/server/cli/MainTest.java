@@ -137,8 +137,8 @@ class MainTest {
         assertThat(run("passwd", file.toString(), "alice")).isZero();
         String before = Files.readString(file);
         password = "second";
-        assertThat(run("passwd", file.toString(), "bob")).isZero();
-        assertThat(run("passwd", file.toString(), "alice")).isZero();
+        assertThat(run("passwd", "--iterations=1000", file.toString(), "bob")).isZero();
+        assertThat(run("passwd", "--iterations=1000", file.toString(), "alice")).isZero();
 
         assertThat(before).matches("alice:pbkdf2-sha512:100000:\\S+:\\S+\n");
         assertThat(Files.readString(file))
@@ -161,7 +161,7 @@ class MainTest {
         Path file = Files.writeString(directory.resolve("notes"), "milk\neggs\n");
         password = "first";
 
-        assertThat(run("passwd", file.toString(), "alice")).isEqualTo(1);
+        assertThat(run("passwd", "--iterations=1000", file.toString(), "alice")).isEqualTo(1);
         assertThat(err.toString())
                 .startsWith("rotamq: " + file + ":1: not of the form name:hash, as rotamq");
         assertThat(file).hasContent("milk\neggs\n");
