@@ -118,8 +118,7 @@ class MemoryIsolationTest {
             }
             abandon(broker, "small", smallShare + "commands");
 
-            List<String> commands = IntStream.range(0, 400).mapToObj("%1000d"::formatted).toList();
-            commands.forEach(command -> device.publish("commands", command, 1));
+            List<String> commands = publishPaced(broker, device, "commands", 400);
 
             RawClient back = broker.client(ConnectPacket.v5("small").lasting(3_600));
             assertThat(back.receive(400)).extracting(Received::text).isEqualTo(commands);
@@ -303,6 +302,17 @@ class MemoryIsolationTest {
             publisher.publish(large(topic, id));
             broker.awaitShards();
         }
+    }
+
+    /** As {@link #fill}: a small backlog that outruns the trimming overflows at its old quota. */
+    private static List<String> publishPaced(
+            TestBroker broker, RawClient publisher, String topic, int count) {
+        List<String> payloads = IntStream.range(0, count).mapToObj("%1000d"::formatted).toList();
+        for (String payload : payloads) {
+            publisher.publish(topic, payload, 1);
+            broker.awaitShards();
+        }
+        return payloads;
     }
 
     private static PublishPacket large(String topic, int id) {
