@@ -11,8 +11,11 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,11 +87,14 @@ public final class Main implements Callable<Integer> {
 
     int run(Surroundings surroundings, String... arguments) {
         CommandLine commandLine = new CommandLine(this);
-        commandLine.addSubcommand(new StartCommand(starter, stopSignal, surroundings));
-        // Commands are built by reflection, which would delay every start of the broker.
-        if (arguments.length == 0 || !arguments[0].equals("start")) {
-            addOtherCommands(commandLine, surroundings);
+        Map<String, Supplier<Object>> commands = commands(surroundings);
+        // Commands are built by reflection, which is slow: build only the named one, unless it
+        // describes the others.
+        String name = arguments.length == 0 ? "help" : arguments[0];
+        if (commands.containsKey(name) && !name.equals("help") && !name.equals("completion")) {
+            commands.keySet().retainAll(List.of(name));
         }
+        commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setOut(surroundings.out());
@@ -108,18 +114,21 @@ public final class Main implements Callable<Integer> {
         return commandLine.execute(arguments);
     }
 
-    private static void addOtherCommands(CommandLine commandLine, Surroundings surroundings) {
-        commandLine.addSubcommand(ConfigCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new PasswdCommand(surroundings));
-        RemoteCommands.addTo(commandLine, surroundings);
-        commandLine.addSubcommand(new RestoreCommand(surroundings));
-        commandLine.addSubcommand(StoreCommand.commandLine(surroundings));
-        commandLine.addSubcommand(new QualifyCommand());
-        commandLine.addSubcommand(new ImportCommand(surroundings));
-        commandLine.addSubcommand(new Completion());
-        commandLine.addSubcommand(new BenchCommand());
-        commandLine.addSubcommand(new ShowVersion());
-        commandLine.addSubcommand(new Help());
+    private Map<String, Supplier<Object>> commands(Surroundings surroundings) {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("start", () -> new StartCommand(starter, stopSignal, surroundings));
+        commands.put("config", () -> ConfigCommand.commandLine(surroundings));
+        commands.put("passwd", () -> new PasswdCommand(surroundings));
+        commands.putAll(RemoteCommands.byName(surroundings));
+        commands.put("restore", () -> new RestoreCommand(surroundings));
+        commands.put("store", () -> StoreCommand.commandLine(surroundings));
+        commands.put("qualify", QualifyCommand::new);
+        commands.put("import", () -> new ImportCommand(surroundings));
+        commands.put("completion", Completion::new);
+        commands.put("bench", BenchCommand::new);
+        commands.put("version", ShowVersion::new);
+        commands.put("help", Help::new);
+        return commands;
     }
 
     /** Without a subcommand there is nothing to do. */

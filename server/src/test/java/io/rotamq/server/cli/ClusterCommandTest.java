@@ -81,7 +81,9 @@ class ClusterCommandTest {
                         new PrintWriter(new StringWriter(), true),
                         prompt -> null);
         CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create());
-        RemoteCommands.addTo(root, surroundings);
+        RemoteCommands.byName(surroundings)
+                .values()
+                .forEach(each -> root.addSubcommand(each.get()));
         return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + server.port());
     }
 

@@ -1,25 +1,30 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.server.cli.terminal.Surroundings;
-import picocli.CommandLine;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
 
-/** Registers this package's commands. */
+/** This package's commands. */
 public final class RemoteCommands {
     private RemoteCommands() {}
 
-    public static void addTo(CommandLine root, Surroundings surroundings) {
-        root.addSubcommand(TokenCommand.commandLine(surroundings));
-        root.addSubcommand(new StatusCommand(surroundings));
-        root.addSubcommand(GroupsCommand.commandLine(surroundings));
-        root.addSubcommand(SharingCommand.commandLine(surroundings));
-        root.addSubcommand(ClientsCommand.commandLine(surroundings));
-        root.addSubcommand(RetainedCommand.commandLine(surroundings));
-        root.addSubcommand(new PublishCommand(surroundings));
-        root.addSubcommand(StreamsCommand.commandLine(surroundings));
-        root.addSubcommand(ClusterCommand.commandLine(surroundings));
-        root.addSubcommand(new ExplainCommand(surroundings));
-        root.addSubcommand(new TraceCommand(surroundings));
-        root.addSubcommand(new OpenApiCommand(surroundings));
-        root.addSubcommand(new BackupCommand(surroundings));
+    /** Factories by command name, in the order of the help. */
+    public static Map<String, Supplier<Object>> byName(Surroundings surroundings) {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("token", () -> TokenCommand.commandLine(surroundings));
+        commands.put("status", () -> new StatusCommand(surroundings));
+        commands.put("groups", () -> GroupsCommand.commandLine(surroundings));
+        commands.put("sharing", () -> SharingCommand.commandLine(surroundings));
+        commands.put("clients", () -> ClientsCommand.commandLine(surroundings));
+        commands.put("retained", () -> RetainedCommand.commandLine(surroundings));
+        commands.put("publish", () -> new PublishCommand(surroundings));
+        commands.put("streams", () -> StreamsCommand.commandLine(surroundings));
+        commands.put("cluster", () -> ClusterCommand.commandLine(surroundings));
+        commands.put("explain", () -> new ExplainCommand(surroundings));
+        commands.put("trace", () -> new TraceCommand(surroundings));
+        commands.put("openapi", () -> new OpenApiCommand(surroundings));
+        commands.put("backup", () -> new BackupCommand(surroundings));
+        return commands;
     }
 }
