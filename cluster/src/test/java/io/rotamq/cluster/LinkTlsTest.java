@@ -7,12 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.core.cluster.Ear;
 import io.rotamq.core.cluster.Frames;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Base64;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +25,7 @@ class LinkTlsTest {
     private final Ear atB = new Ear();
 
     @BeforeAll
-    static void makeCertificates() throws Exception {
+    static void makeCertificates() {
         ours = certificate("ours");
         theirs = certificate("theirs");
     }
@@ -105,45 +100,8 @@ class LinkTlsTest {
     }
 
     /** A certificate that signs itself, so that it is its own authority. */
-    private static LinkTls certificate(String name) throws Exception {
-        Path store = files.resolve(name + ".p12");
-        List<String> command =
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                        "-J-XX:TieredStopAtLevel=1",
-                        "-J-XX:+UseSerialGC",
-                        "-genkeypair",
-                        "-alias",
-                        "a",
-                        "-keystore",
-                        store.toString(),
-                        "-storepass",
-                        "password",
-                        "-dname",
-                        "CN=" + name,
-                        "-validity",
-                        "30",
-                        "-ext",
-                        "san=ip:127.0.0.1",
-                        "-keyalg",
-                        "EC",
-                        "-groupname",
-                        "secp256r1");
-        assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
-        return pem(name, KeyStore.getInstance(store.toFile(), "password".toCharArray()));
-    }
-
-    private static LinkTls pem(String name, KeyStore keys)
-            throws GeneralSecurityException, IOException {
-        Path certificate =
-                write(name + ".crt", "CERTIFICATE", keys.getCertificate("a").getEncoded());
-        byte[] key = keys.getKey("a", "password".toCharArray()).getEncoded();
-        return new LinkTls(certificate, certificate, write(name + ".key", "PRIVATE KEY", key));
-    }
-
-    private static Path write(String file, String kind, byte[] der) throws IOException {
-        String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        String text = "-----BEGIN " + kind + "-----\n" + base64 + "\n-----END " + kind + "-----\n";
-        return Files.writeString(files.resolve(file), text);
+    private static LinkTls certificate(String name) {
+        Pem pem = Pem.make(files, name);
+        return new LinkTls(pem.certificate(), pem.certificate(), pem.key());
     }
 }

@@ -4,63 +4,59 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 
-/**
- * A certificate for 127.0.0.1 that signs itself, and its key, as PEM files; made by the JDK's
- * keytool.
- */
-record Pem(Path certificate, Path key) {
-    private static final String SECRET = "password";
+/** A self-signed certificate for 127.0.0.1 and localhost, and its key, as PEM files. */
+public record Pem(Path certificate, Path key) {
+    public static Pem make(Path directory, String name) {
+        return make(directory, name, "ec", "-pkeyopt", "ec_paramgen_curve:P-256");
+    }
 
-    static Pem make(Path directory, String name) throws IOException, InterruptedException {
-        Path file = directory.resolve(name + ".p12");
-        String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        Process keytool =
-                new ProcessBuilder(
-                                tool,
-                                "-J-XX:TieredStopAtLevel=1",
-                                "-J-XX:+UseSerialGC",
-                                "-genkeypair",
-                                "-alias",
-                                "a",
-                                "-keyalg",
-                                "EC",
-                                "-groupname",
-                                "secp256r1",
-                                "-dname",
-                                "CN=" + name,
-                                "-ext",
-                                "san=ip:127.0.0.1,dns:localhost",
-                                "-ext",
-                                "bc:c",
-                                "-keystore",
-                                file.toString(),
-                                "-storepass",
-                                SECRET)
-                        .inheritIO()
-                        .start();
-        assertThat(keytool.waitFor()).isZero();
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(in, SECRET.toCharArray());
-            byte[] certificate = store.getCertificate("a").getEncoded();
-            byte[] key = store.getKey("a", SECRET.toCharArray()).getEncoded();
-            return new Pem(
-                    write(directory.resolve(name + ".pem"), "CERTIFICATE", certificate),
-                    write(directory.resolve(name + "-key.pem"), "PRIVATE KEY", key));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
+    public static Pem rsa(Path directory, String name) {
+        return make(directory, name, "rsa:2048");
+    }
+
+    private static Pem make(Path directory, String name, String... algorithm) {
+        Pem pem = new Pem(directory.resolve(name + ".pem"), directory.resolve(name + "-key.pem"));
+        List<String> command = new ArrayList<>(List.of("openssl", "req", "-x509", "-nodes"));
+        command.addAll(List.of("-subj", "/CN=" + name, "-days", "30"));
+        command.addAll(List.of("-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost"));
+        command.addAll(List.of("-out", pem.certificate.toString(), "-keyout", pem.key.toString()));
+        command.add("-newkey");
+        command.addAll(List.of(algorithm));
+        try {
+            Process openssl = new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output =
+                    new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(openssl.onExit().join().exitValue()).as(output).isZero();
+            return pem;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static Path write(Path file, String label, byte[] der) throws IOException {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        String text = "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
-        return Files.writeString(file, text);
+    public X509Certificate readCertificate() throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(certificate)) {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(in);
+        }
+    }
+
+    public PrivateKey readKey() throws IOException, GeneralSecurityException {
+        String base64 = Files.readString(key).replaceAll("-----.*-----", "");
+        return KeyFactory.getInstance(readCertificate().getPublicKey().getAlgorithm())
+                .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64)));
     }
 }

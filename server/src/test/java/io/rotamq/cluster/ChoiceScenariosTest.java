@@ -37,7 +37,7 @@ class ChoiceScenariosTest {
     private final List<String> sent = new ArrayList<>();
 
     @BeforeAll
-    static void start() throws IOException, InterruptedException {
+    static void start() throws IOException {
         Pem pem = Pem.make(directory, "ours");
         EtcdProcess etcd =
                 EtcdProcess.startEncrypted(

@@ -1,9 +1,7 @@
 package io.rotamq.server.net;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.rotamq.cluster.Pem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,9 +11,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -24,7 +20,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A certificate that signs itself, with its key, made by the Java platform's keytool. */
+/** A self-signed certificate with its key. */
 final class Certificates {
     private static final char[] PASSWORD = "password".toCharArray();
 
@@ -37,40 +33,17 @@ final class Certificates {
     }
 
     static Certificates ec(Path folder, String name) {
-        return make(folder, name, "EC", "-groupname", "secp256r1");
+        return read(Pem.make(folder, name));
     }
 
     static Certificates rsa(Path folder, String name) {
-        return make(folder, name, "RSA", "-keysize", "2048");
+        return read(Pem.rsa(folder, name));
     }
 
-    private static Certificates make(Path folder, String name, String... algorithm) {
+    private static Certificates read(Pem pem) {
         try {
-            Path store = folder.resolve(name + ".p12");
-            List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-            command.addAll(
-                    List.of(
-                            "-J-XX:TieredStopAtLevel=1",
-                            "-J-XX:+UseSerialGC",
-                            "-genkeypair",
-                            "-alias",
-                            "a",
-                            "-keystore",
-                            store.toString()));
-            command.addAll(List.of("-storepass", "password", "-dname", "CN=" + name));
-            command.addAll(List.of("-validity", "30", "-ext", "san=ip:127.0.0.1", "-keyalg"));
-            command.addAll(List.of(algorithm));
-            Process keytool = new ProcessBuilder(command).inheritIO().start();
-            assertThat(keytool.waitFor()).isZero();
-            KeyStore read = KeyStore.getInstance("PKCS12");
-            try (InputStream in = Files.newInputStream(store)) {
-                read.load(in, PASSWORD);
-            }
-            return new Certificates(
-                    (X509Certificate) read.getCertificate("a"),
-                    (PrivateKey) read.getKey("a", PASSWORD));
-        } catch (IOException | GeneralSecurityException | InterruptedException e) {
+            return new Certificates(pem.readCertificate(), pem.readKey());
+        } catch (IOException | GeneralSecurityException e) {
             throw new AssertionError(e);
         }
     }
