@@ -9,14 +9,12 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,10 +22,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The network between the nodes, or etcd, is not there for a while. */
 @Timeout(900)
+@ExtendWith(SharedCluster.class)
 class PartitionScenariosTest {
     /** How long the network is parted; the soak takes the full length. */
     private static final Duration PARTED =
@@ -40,19 +39,13 @@ class PartitionScenariosTest {
     private static final Duration DETECTION = Duration.ofSeconds(40);
     private static final int SERVER_UNAVAILABLE = 0x88;
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     @AutoClose private final Crew crew = new Crew();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     @AfterEach

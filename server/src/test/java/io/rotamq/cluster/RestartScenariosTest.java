@@ -10,7 +10,6 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Type;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,17 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The nodes are stopped and started, one after the other. */
 @Timeout(180)
+@ExtendWith(SharedCluster.class)
 class RestartScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -38,7 +37,6 @@ class RestartScenariosTest {
     /** At the node that stops; the soak takes more. */
     private static final int SESSIONS = Integer.getInteger("cluster.sessions", 200);
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     private final String topic = Fresh.topic();
@@ -51,13 +49,8 @@ class RestartScenariosTest {
     private final List<Wanderer> wanderers = new ArrayList<>();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     @AfterEach

@@ -7,35 +7,28 @@ import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Retained messages are the same on all nodes. */
 @Timeout(120)
+@ExtendWith(SharedCluster.class)
 class RetainedScenariosTest {
     private static final Duration LOOK = Duration.ofMillis(300);
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     private final String topic = Fresh.topic();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     private void retain(BrokerNode node, String payload) {

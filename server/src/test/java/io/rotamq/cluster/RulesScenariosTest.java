@@ -5,12 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Fresh;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,30 +16,25 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Rules of share groups that are set on one node. */
 @Timeout(240)
+@ExtendWith(SharedCluster.class)
 class RulesScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final JsonMapper JSON = new JsonMapper();
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     @AutoClose private final Crew crew = new Crew();
     private final String share = Fresh.id();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     @AfterEach

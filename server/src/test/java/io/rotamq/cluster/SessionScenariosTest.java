@@ -14,29 +14,28 @@ import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Sessions whose clients connect elsewhere, while all nodes are well. */
 @Timeout(120)
+@ExtendWith(SharedCluster.class)
 class SessionScenariosTest {
     private static final int QUEUED = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     @AutoClose private final Crew crew = new Crew();
@@ -44,13 +43,14 @@ class SessionScenariosTest {
     private final String share = "keep" + crew.topic;
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory, "sharing.offline-members=keep");
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    @BeforeEach
+    void keepTheShareOfOfflineMembers() {
+        nodes.n1.admin().rule(share, "*", "\"offline-members\":\"keep\"");
+        nodes.all().forEach(node -> await().until(() -> node.admin().rules().contains(share)));
     }
 
     private ConnectPacket lasting() {

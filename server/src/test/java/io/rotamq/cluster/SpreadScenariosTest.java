@@ -13,7 +13,6 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.SubscribePacket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,17 +21,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Groups whose members are on several nodes, all of which are well. */
 @Timeout(120)
+@ExtendWith(SharedCluster.class)
 class SpreadScenariosTest {
     /** How much of the full length of a scenario is run, in percent. */
     private static final Duration SOON =
@@ -40,19 +39,13 @@ class SpreadScenariosTest {
 
     private static final int PERCENT = Integer.getInteger("cluster.percent", 10);
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     @AutoClose private final Crew crew = new Crew();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     private void awaitMembersEverywhere(String share, int count) {

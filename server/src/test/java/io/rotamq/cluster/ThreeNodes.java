@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * A cluster of three broker processes and an etcd, for the life of a test class. All that goes
- * between nodes, and between a node and etcd, passes relays in this process: with them networks are
- * parted, without namespaces, which need privileges.
+ * A cluster of three broker processes and an etcd. All that goes between nodes, and between a node
+ * and etcd, passes relays in this process: with them networks are parted, without namespaces, which
+ * need privileges.
  */
 final class ThreeNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

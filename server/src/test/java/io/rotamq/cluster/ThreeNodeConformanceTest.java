@@ -7,9 +7,7 @@ import io.rotamq.testkit.Property;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -18,28 +16,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Statements of MQTT 5 that need a cluster. The test that stops a node runs last. */
 @Tag("mqtt5")
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ClusterConformanceTest {
+@ExtendWith(SharedCluster.class)
+class ThreeNodeConformanceTest {
     private static final int SERVER_SHUTTING_DOWN = 0x8B;
 
-    @TempDir private static Path directory;
     private static ThreeNodes nodes;
 
     @AutoClose private final Crew crew = new Crew();
 
     @BeforeAll
-    static void start() {
-        nodes = ThreeNodes.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        nodes.close();
+    static void use(ThreeNodes shared) {
+        nodes = shared;
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.rotamq.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/**
+ * Supplies one {@link ThreeNodes} with default settings to every class that asks, because a start
+ * costs more than most classes' tests. Tests use fresh names, undo partitions and must not close
+ * it.
+ */
+final class SharedCluster implements ParameterResolver {
+    private record Running(Path directory, ThreeNodes nodes) implements AutoCloseable {
+        static Running start() {
+            try {
+                Path directory = Files.createTempDirectory("rotamq-cluster-");
+                return new Running(directory, ThreeNodes.start(directory));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            // A process that still runs could write while its files are deleted.
+            nodes.all().stream().filter(node -> node.pid() != 0).forEach(BrokerNode::kill);
+            nodes.close();
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == ThreeNodes.class;
+    }
+
+    @Override
+    public ThreeNodes resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        ThreeNodes nodes =
+                context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SharedCluster.class))
+                        .computeIfAbsent(Running.class, _ -> Running.start(), Running.class)
+                        .nodes();
+        // An earlier class may have stopped a node.
+        nodes.all().stream().filter(node -> node.pid() == 0).forEach(BrokerNode::start);
+        nodes.awaitWhole();
+        return nodes;
+    }
+}
