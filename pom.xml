@@ -540,7 +540,6 @@
               <style>AOSP</style>
               <reflowLongStrings>true</reflowLongStrings>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
         <executions>

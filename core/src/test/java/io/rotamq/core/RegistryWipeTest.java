@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RegistryWipeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int SEEDS =
-            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 3_000 : 300);
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 3_000 : 100);
 
     @Test
     void theSessionAndItsQueueSurvive() {

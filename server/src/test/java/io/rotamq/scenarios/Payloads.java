@@ -58,6 +58,8 @@ final class Payloads {
         Await.elapsed(QUIET);
         List<String> received = new ArrayList<>();
         inboxes.forEach(inbox -> received.addAll(inbox.payloads()));
-        assertThat(received).containsExactlyInAnyOrderElementsOf(payloads);
+        // Sorted, because AssertJ's comparison in any order is quadratic.
+        assertThat(received.stream().sorted().toList())
+                .isEqualTo(payloads.stream().sorted().toList());
     }
 }

@@ -146,6 +146,7 @@ public final class BrokerProcess implements AutoCloseable {
                 "-XX:CompileThresholdScaling=3",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTReplayTraining",
+                "-XX:-BytecodeVerificationRemote",
                 "-XX:+UseTransparentHugePages",
                 "-XX:AOTCache=" + jar.resolveSibling("rotamq.aot"),
                 "-cp",

@@ -86,9 +86,9 @@ final class PacketStream {
             packet = reader.next(in);
         }
         ServerRules.require(
-                packet.raw().length <= maximumPacketSize, "[MQTT-3.1.2-24] too big: " + packet);
+                packet.raw().length <= maximumPacketSize, "[MQTT-3.1.2-24] too big:", packet);
         boolean connack = packet.type() == Type.CONNACK;
-        ServerRules.require(connack != connacked, "[MQTT-3.2.0-1], [MQTT-3.2.0-2]: " + packet);
+        ServerRules.require(connack != connacked, "[MQTT-3.2.0-1], [MQTT-3.2.0-2]:", packet);
         connacked = true;
         return packet;
     }

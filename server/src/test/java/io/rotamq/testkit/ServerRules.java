@@ -83,6 +83,13 @@ final class ServerRules {
         }
     }
 
+    /** Formats the packet only on failure: that costs more than reading it. */
+    static void require(boolean holds, String rule, Received packet) {
+        if (!holds) {
+            require(false, rule + " " + packet);
+        }
+    }
+
     static void check(Received packet, int level) {
         checkFirstByte(packet);
         if (level < 5) {
@@ -90,15 +97,15 @@ final class ServerRules {
             return;
         }
         Set<Integer> codes = CODES.getOrDefault(packet.type(), Set.of());
-        require(codes.containsAll(packet.codes()), "reason code of " + packet);
+        require(codes.containsAll(packet.codes()), "reason code of", packet);
         Set<Property> allowed =
                 PROPERTIES.getOrDefault(packet.type(), EnumSet.of(REASON_STRING, USER_PROPERTY));
         Set<Property> seen = new HashSet<>();
         for (Props.Entry entry : packet.properties().entries()) {
             Property property = entry.property();
-            require(allowed.contains(property), "property of " + packet);
+            require(allowed.contains(property), "property of", packet);
             boolean repeatable = property == USER_PROPERTY || property == SUBSCRIPTION_ID;
-            require(seen.add(property) || repeatable, property + " repeated in " + packet);
+            require(seen.add(property) || repeatable, "a property repeated in", packet);
         }
         require(packet.properties().number(TOPIC_ALIAS, 1) != 0, "[MQTT-3.3.2-8] alias 0");
     }
@@ -110,7 +117,7 @@ final class ServerRules {
             require(packet.qos() > 0 || !packet.dup(), "[MQTT-3.3.1-2] DUP with QoS 0");
             require(packet.qos() == 0 || packet.packetId() != 0, "[MQTT-2.2.1-4] identifier 0");
         } else {
-            require(flags == (packet.type() == Type.PUBREL ? 2 : 0), "flags of " + packet);
+            require(flags == (packet.type() == Type.PUBREL ? 2 : 0), "flags of", packet);
         }
         require(
                 packet.type() != Type.CONNACK || packet.code() == 0 || !packet.sessionPresent(),
@@ -119,14 +126,15 @@ final class ServerRules {
 
     private static void checkOld(Received packet) {
         Set<Type> never = Set.of(Type.DISCONNECT, Type.AUTH);
-        require(!never.contains(packet.type()), "[X3-3.14-a] no " + packet + " before MQTT 5");
+        require(!never.contains(packet.type()), "[X3-3.14-a] before MQTT 5:", packet);
         if (packet.type() == Type.SUBACK) {
             require(
                     List.of(0, 1, 2, 0x80).containsAll(packet.codes()),
-                    "[MQTT-3.9.3-2] code of " + packet);
+                    "[MQTT-3.9.3-2] code of",
+                    packet);
         }
         if (packet.type() == Type.CONNACK) {
-            require(packet.code() <= 5, "[MQTT-3.2.2-6] code of " + packet);
+            require(packet.code() <= 5, "[MQTT-3.2.2-6] code of", packet);
         }
     }
 }

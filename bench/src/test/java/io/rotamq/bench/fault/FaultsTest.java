@@ -28,7 +28,7 @@ class FaultsTest {
 
     @Test
     void noGuaranteeBreaksThroughAPauseAPartitionAndAWipedDisk() throws Exception {
-        assertThat(run(0, "--rounds 3 --faults pause,partition,wipe"))
+        assertThat(run(0, "--rounds 3 --rate 30 --faults pause,partition,wipe"))
                 .containsPattern("PASSED 3 rounds: [1-9]\\d+ acknowledged");
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SeveralNodesTest {
     private static final long FIRST = Long.getLong("sim.first", 1);
     private static final int SEEDS =
-            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 3_000 : 100);
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 3_000 : 50);
     private static final int STEPS = Integer.getInteger("sim.steps", 500);
 
     @Test

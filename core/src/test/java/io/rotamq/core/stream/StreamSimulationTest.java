@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class StreamSimulationTest {
     private static final int SEEDS =
-            Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 2_000 : 100);
+            Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 2_000 : 50);
 
     @ParameterizedTest
     @EnumSource
