@@ -8,7 +8,6 @@ import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL
 import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_VERSION;
 import static io.netty.handler.codec.http.HttpHeaderNames.UPGRADE;
 
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -51,6 +50,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
 
     private final String path;
     private final TransportCounters counters;
+    private boolean refused;
 
     private WebSocketUpgrade(String path, TransportCounters counters) {
         this.path = path;
@@ -70,6 +70,9 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        if (refused) {
+            return; // pipelined behind the refused request
+        }
         HttpHeaders headers = request.headers();
         if (request.decoderResult().isFailure()) {
             refuse(context, HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
@@ -122,6 +125,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String reason) {
+        refused = true;
         counters.refusedUpgrades.increment();
         context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
         byte[] text = (reason + '\n').getBytes(StandardCharsets.UTF_8);
@@ -132,7 +136,8 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
                 .set(CONTENT_LENGTH, text.length)
                 .set(CONNECTION, "close")
                 .set(SEC_WEBSOCKET_VERSION, VERSION);
-        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        context.writeAndFlush(response)
+                .addListener(_ -> LingeringClose.of(context.channel(), false));
     }
 
     private static String answer(String key) {

@@ -8,6 +8,8 @@ import static io.rotamq.server.net.RawWebSocket.PING;
 import static io.rotamq.server.net.RawWebSocket.PONG;
 import static io.rotamq.server.net.RawWebSocket.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import io.rotamq.testkit.Bytes;
 import io.rotamq.testkit.ConnectPacket;
@@ -152,6 +154,23 @@ class WebSocketTest {
         assertThat(text(socket))
                 .startsWith("HTTP/1.1 426")
                 .containsIgnoringCase("sec-websocket-version: 13\r\n");
+    }
+
+    @Test
+    void aRefusedPeerIsNotResetUntilItsTimeIsUp() throws IOException {
+        Socket socket = socket();
+        socket.getOutputStream()
+                .write("GET /other HTTP/1.1\r\n\r\n".repeat(2).getBytes(StandardCharsets.US_ASCII));
+        assertThat(text(socket)).startsWith("HTTP/1.1 404").containsOnlyOnce("HTTP/1.1");
+
+        // A closed socket would answer the first byte with a reset, and fail a later write.
+        for (int i = 0; i < 100; i++) {
+            socket.getOutputStream().write(0);
+        }
+        await().untilAsserted(
+                        () ->
+                                assertThatIOException()
+                                        .isThrownBy(() -> socket.getOutputStream().write(0)));
     }
 
     @Test
