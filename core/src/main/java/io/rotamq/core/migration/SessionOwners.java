@@ -31,6 +31,7 @@ final class SessionOwners implements OwnerFacts {
     private final long incarnation;
     private final Registry registry;
     private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, InFlight> inFlight = new ConcurrentHashMap<>();
     private final DueWills dueWills = new DueWills();
     private final AtomicLong serials;
 
@@ -86,6 +87,14 @@ final class SessionOwners implements OwnerFacts {
      * @param after requests up to this epoch belong to earlier attempts
      */
     record Move(String source, long incarnation, long after) {}
+
+    /**
+     * A client's unanswered writes. The watch may report a removal before an older answer arrives,
+     * which must not bring the record back.
+     *
+     * @param removed the latest revision at which the watch has since shown no record
+     */
+    private record InFlight(int writes, long removed) {}
 
     /** Hears what others do to records; on the registry's thread. */
     interface Listener {
@@ -235,6 +244,10 @@ final class SessionOwners implements OwnerFacts {
      */
     void change(String clientId, @Nullable OwnerRecord record, long epoch, Changed changed) {
         String value = record == null ? null : record.toString();
+        inFlight.merge(
+                clientId,
+                new InFlight(1, Registry.ABSENT),
+                (a, _) -> new InFlight(a.writes() + 1, a.removed()));
         registry.write(
                 new Write(key(clientId), value, epoch, false),
                 new Registry.Answer() {
@@ -244,27 +257,54 @@ final class SessionOwners implements OwnerFacts {
                             known.computeIfPresent(
                                     clientId, (id, k) -> k.epoch() <= epoch ? null : k);
                         } else {
-                            learn(clientId, of(record, revision));
+                            learnFromAnswer(clientId, of(record, revision));
                         }
+                        answered(clientId);
                         changed.changed(revision);
                     }
 
                     @Override
                     public void conflicted(@Nullable Entry present) {
                         if (present == null) {
+                            answered(clientId);
                             changed.conflicted(null, Registry.ABSENT);
                             return;
                         }
                         OwnerRecord there = OwnerRecord.parse(present.value());
-                        learn(clientId, of(there, present.revision()));
+                        learnFromAnswer(clientId, of(there, present.revision()));
+                        answered(clientId);
                         changed.conflicted(there, present.revision());
                     }
 
                     @Override
                     public void failed(String reason) {
+                        answered(clientId);
                         changed.failed(reason);
                     }
                 });
+    }
+
+    private void learnFromAnswer(String clientId, Known now) {
+        // Checked under the map's lock, so that a concurrent removal is seen or comes afterwards.
+        known.compute(
+                clientId,
+                (_, before) -> {
+                    InFlight writes = inFlight.get(clientId);
+                    boolean removed = writes != null && writes.removed() >= now.epoch();
+                    return removed || (before != null && before.epoch() > now.epoch())
+                            ? before
+                            : now;
+                });
+    }
+
+    private void answered(String clientId) {
+        inFlight.computeIfPresent(
+                clientId,
+                (_, a) -> a.writes() == 1 ? null : new InFlight(a.writes() - 1, a.removed()));
+    }
+
+    private void noteRemoval(String clientId, long revision) {
+        inFlight.computeIfPresent(clientId, (_, a) -> new InFlight(a.writes(), revision));
     }
 
     /** Reads the whole record; null if there is none. */
@@ -305,6 +345,9 @@ final class SessionOwners implements OwnerFacts {
         }
         Set<String> there =
                 owners.stream().map(entry -> clientId(entry.key())).collect(Collectors.toSet());
+        inFlight.keySet().stream()
+                .filter(id -> !there.contains(id))
+                .forEach(id -> noteRemoval(id, revision));
         for (Map.Entry<String, Known> entry : known.entrySet()) {
             if (!there.contains(entry.getKey())
                     && entry.getValue().epoch() <= revision
@@ -330,6 +373,7 @@ final class SessionOwners implements OwnerFacts {
                 }
             }
             case Registry.Change.Removed _ -> {
+                noteRemoval(clientId, revision);
                 known.computeIfPresent(
                         clientId, (id, before) -> before.epoch() <= revision ? null : before);
                 listener.changed(clientId);
