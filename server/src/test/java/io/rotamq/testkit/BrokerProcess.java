@@ -146,7 +146,9 @@ public final class BrokerProcess implements AutoCloseable {
                 "-XX:CompileThresholdScaling=3",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTReplayTraining",
-                "-XX:-BytecodeVerificationRemote",
+                Boolean.getBoolean("rotamq.full")
+                        ? "-XX:+BytecodeVerificationRemote"
+                        : "-XX:-BytecodeVerificationRemote",
                 "-XX:+UseTransparentHugePages",
                 "-XX:AOTCache=" + jar.resolveSibling("rotamq.aot"),
                 "-cp",
