@@ -22,6 +22,9 @@ record Command(byte type, long epoch, long writer, long sequence, ByteString pay
 
     static final int MAX_PAYLOAD = RatisOptions.MAX_ENTRY - 4096;
 
+    /** Replicas ignore it, because no writer has epoch 0. */
+    static final Command NO_OP = new Command(WRITE, 0, 0, 0, ByteString.EMPTY);
+
     private static final int HEADER = 1 + 3 * Long.BYTES;
 
     ByteString encode() {

@@ -189,8 +189,17 @@ public final class Replica {
                                         peers)));
     }
 
+    /**
+     * Ratis transfers only to a follower that has acknowledged the last entry, and does not ask
+     * again for a lost acknowledgement. So a failed attempt appends an entry for the next one.
+     */
     public CompletableFuture<Boolean> transferLeadership(String peer) {
-        return resign(RaftPeerId.valueOf(peer));
+        return resign(RaftPeerId.valueOf(peer))
+                .thenComposeAsync(
+                        moved ->
+                                moved || !isLeader()
+                                        ? CompletableFuture.completedFuture(moved)
+                                        : submit(Command.NO_OP).thenApply(_ -> false));
     }
 
     /** Unlike a transfer, this also works during a change of voters, which it aborts. */

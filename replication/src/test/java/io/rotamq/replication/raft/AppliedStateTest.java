@@ -38,6 +38,12 @@ class AppliedStateTest {
                 .noneMatch(state::includes);
     }
 
+    @Test
+    void aNoOpIsIgnoredEvenBeforeTheFirstWriter() {
+        Command noOp = Command.decode(Command.NO_OP.encode());
+        assertThat(List.of(AppliedState.INITIAL, state)).noneMatch(each -> each.accepts(noOp));
+    }
+
     private static Command command(long epoch, long writer, long sequence) {
         return Command.decode(
                 new Command(Command.WRITE, epoch, writer, sequence, ByteString.EMPTY).encode());

@@ -142,6 +142,26 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void leadershipOfAnIdleGroupMovesToAFollowerWhoseAcknowledgementWasLost() throws IOException {
+        GroupWriter writer = group.writer(a);
+        group.stop(c);
+        assertThat(put(writer, "last", new byte[1]).join()).isEqualTo("committed");
+        writer.close();
+        long last = group.replica(a).lastIndex();
+        eventually().until(() -> group.replica(b).appliedIndex() == last);
+        assertThat(group.replica(b).snapshot().join()).isTrue();
+        // With b's files, c holds the last entry as committed and has never acknowledged it.
+        copyRaftFiles(b, c);
+        group.start(c, 0);
+        eventually().until(() -> a.equals(group.replica(c).leader()));
+
+        group.elect(c);
+
+        assertThat(group.replica(c).machine().state().epoch()).isEqualTo(writer.epoch());
+        assertThat(content(c)).containsOnlyKeys("last");
+    }
+
+    @Test
     @Tag("full")
     void aFollowerBehindThePurgedLogCatchesUpFromASnapshot() throws IOException {
         GroupWriter writer = group.writer(a);
@@ -155,6 +175,19 @@ class ReplicatedStoreTest {
 
         assertThat(content(c).keySet()).hasSize(600);
         assertThat(group.replica(c).machine().snapshots().index()).isGreaterThan(600);
+    }
+
+    private void copyRaftFiles(String from, String to) throws IOException {
+        Path source = directory.resolve(from);
+        Path target = directory.resolve(to);
+        DurableFiles.delete(target);
+        for (Path file : DurableFiles.walk(source)) {
+            if (Files.isRegularFile(file)) {
+                Path copy = target.resolve(source.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+        }
     }
 
     private static CompletableFuture<String> put(GroupWriter writer, String key, byte[] value) {
