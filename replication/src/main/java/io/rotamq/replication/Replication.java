@@ -103,9 +103,17 @@ public final class Replication implements AutoCloseable {
                     group == null
                             ? List.of()
                             : group.voters().stream().map(PeerRecord::nodeOf).sorted().toList(),
-                    problem());
+                    reasonForWaiting(name));
         }
         throw new IOException("stopped while waiting for a majority");
+    }
+
+    private String reasonForWaiting(GroupName store) {
+        String problem = problem();
+        String leader = local.leader(store);
+        return problem.isEmpty() && leader != null && !leader.equals(local.id())
+                ? PeerRecord.nodeOf(leader) + " has yet to transfer its leadership"
+                : problem;
     }
 
     public void cancelOpening() {
