@@ -163,6 +163,25 @@ class ReplicatedStoreTest {
 
     @Test
     @Tag("full")
+    void aFailedTransferKeepsTheWriterAndEndsEvenWithoutAMajority() throws IOException {
+        GroupWriter writer = group.writer(a);
+        group.stop(c);
+        var transfer = group.replica(a).transferLeadership(c);
+        var during = put(writer, "during", new byte[1]);
+        assertThat(transfer.join()).isFalse();
+        assertThat(during.join()).isEqualTo("committed");
+        assertThat(put(writer, "after", new byte[1]).join()).isEqualTo("committed");
+
+        transfer = group.replica(a).transferLeadership(c);
+        group.stop(b);
+        assertThat(transfer.join()).isFalse();
+
+        group.start(c, 0);
+        assertThat(content(c)).containsOnlyKeys("after", "during");
+    }
+
+    @Test
+    @Tag("full")
     void aFollowerBehindThePurgedLogCatchesUpFromASnapshot() throws IOException {
         GroupWriter writer = group.writer(a);
         group.stop(c);
