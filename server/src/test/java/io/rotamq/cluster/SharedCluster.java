@@ -1,11 +1,10 @@
 package io.rotamq.cluster;
 
+import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
@@ -33,11 +32,7 @@ final class SharedCluster implements ParameterResolver {
             // A process that still runs could write while its files are deleted.
             nodes.all().stream().filter(node -> node.pid() != 0).forEach(BrokerNode::kill);
             nodes.close();
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            DurableFiles.delete(directory);
         }
     }
 
