@@ -9,11 +9,11 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other shards, and the shard itself, have for a shard to do: filled by any of them, emptied
- * by its own loop in batches. The loop is woken once per burst, not per entry.
+ * A shard's queue of tasks and messages. Any thread posts to it, and the shard's event loop drains
+ * it in batches. The loop is woken once per burst, not per entry.
  */
 final class Mailbox {
-    /** Entries run before the loop sees to its sockets again. */
+    /** The most entries processed before the loop returns to its sockets. */
     private static final int BATCH = 1_024;
 
     private static final int CHUNK = 256;
@@ -40,7 +40,7 @@ final class Mailbox {
         this.index = index;
     }
 
-    /** What is done with an entry. */
+    /** Processes the entries. */
     interface Reader {
         void read(Object entry);
     }
@@ -68,7 +68,10 @@ final class Mailbox {
         return signals.isEmpty() ? queue.poll() : signals.poll();
     }
 
-    /** Reads a batch; what lies behind it, or behind an entry that fails, has its turn later. */
+    /**
+     * Processes one batch. Entries after the batch, or after one that throws, wait for the next
+     * turn.
+     */
     void run(Reader reader) {
         awake.set(false);
         try {
@@ -87,7 +90,7 @@ final class Mailbox {
         }
     }
 
-    /** Reads all that is there now, in the middle of something else. */
+    /** Processes all current entries, from within another operation of the shard. */
     void catchUp(Reader reader) {
         for (int rest = signals.size() + queue.size(); rest > 0; rest--) {
             Object entry = poll();
@@ -125,7 +128,7 @@ final class Mailbox {
         return queue.size();
     }
 
-    /** Lets the loop have a turn soon, if only to look after itself. */
+    /** Schedules a turn of the event loop, even if the mailbox is empty. */
     void wake() {
         if (!awake.get() && awake.compareAndSet(false, true)) {
             waker.wake(index);

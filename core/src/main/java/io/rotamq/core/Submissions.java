@@ -13,7 +13,7 @@ import io.rotamq.mqtt.ReasonCode;
  * one shard, which keeps its messages in order.
  */
 public final class Submissions {
-    /** As which client all of them are published. */
+    /** The client identifier under which these messages are published. */
     public static final String CLIENT_ID = "$http";
 
     private static final LogSubject SUBJECT = LogSubject.of("client", CLIENT_ID);

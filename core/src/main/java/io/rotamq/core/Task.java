@@ -17,11 +17,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one shard asks another to do. A bare {@link Message} in a mailbox, which needs no wrapping,
- * is for the plain subscriptions of the shard.
+ * A request from one shard to another. A bare {@link Message} in a mailbox is for the shard's plain
+ * subscriptions; it is not wrapped, to avoid an allocation.
  */
 sealed interface Task {
-    /** A group chose a member of this shard. */
+    /** Delivers a group's message to a member on this shard. */
     record Deliver(
             Member member,
             Grant grant,
@@ -31,54 +31,54 @@ sealed interface Task {
             @Nullable Keep keep)
             implements Task {}
 
-    /** A credit claimed for a member of this shard is not needed. */
+    /** Releases an unused credit that was claimed for a member on this shard. */
     record Unclaim(Member member, long epoch) implements Task {}
 
     /** A message for the backlog of a group that this shard owns. */
     record Enqueue(Group group, Message message, @Nullable Keep keep) implements Task {}
 
-    /** Messages that a member did not finish. */
+    /** Returns messages that a member did not finish to their group. */
     record TakeBack(Group group, List<Pending> messages) implements Task {}
 
-    /** A member of the group can take work, or the group has ended. */
+    /** Dispatches a group's backlog, or cleans up a group that has ended. */
     record Drain(Group group) implements Task {}
 
-    /** A session has given back what it announced to the group. */
+    /** Resumes a group that was paused until its unfinished messages were returned. */
     record Returned(Group group) implements Task {}
 
-    /** A member of the group can take work, and lines wait for it. */
+    /** Dispatches the messages queued for one member, which has credit again. */
     record Serve(Member member) implements Task {}
 
-    /** A delivery that held a routing key of a group of this shard is over. */
+    /** Unlocks the routing key of a delivery that has ended. */
     record Release(Hold hold) implements Task {}
 
-    /** A delivery that another node began holds a key of a group of this shard. */
+    /** Locks the routing key of a delivery that began on another node. */
     record Adopt(Hold hold) implements Task {}
 
-    /** A delivery that holds a key of a group of this shard goes on at another node. */
+    /** Marks a key lock as remote, because its delivery has migrated to another node. */
     record Depart(Hold hold) implements Task {}
 
-    /** The rules of a member's group changed while its client may be away. */
+    /** Applies changed group rules to a member whose client may be offline. */
     record Reconsider(Member member) implements Task {}
 
-    /** Another member has what a member of this shard had not acknowledged. */
+    /** Another member has taken over a message that a member on this shard had not acknowledged. */
     record Taken(Session holder, Offer offer) implements Task {}
 
-    /** Publishers need not be slowed by this any more. */
+    /** Resumes the publishers that this back-pressure had throttled. */
     record Relieved(Brake brake) implements Task {}
 
     /** An operator removes a session. */
     record Kick(String clientId) implements Task {}
 
-    /** The store has answered for a batch of this shard. */
+    /** The store has reported the outcome of one of this shard's batches. */
     record Landed(Journal.Flight flight) implements Task {}
 
-    /** All who owe a message of this shard's publisher durably have handed that over. */
+    /** Every shard has submitted its records of a message that was published on this shard. */
     record Handed(PendingCommit commit) implements Task {}
 
-    /** A message is safe that something waits for. */
+    /** A message is committed, so the deliveries that wait for it can proceed. */
     record Confirmed(Stored stored) implements Task {}
 
-    /** Something to be run on the shard's loop, for those outside the core. */
+    /** Runs an action on the shard's event loop. */
     record Run(Runnable action) implements Task {}
 }

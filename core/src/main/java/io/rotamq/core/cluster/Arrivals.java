@@ -31,11 +31,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other nodes send for sessions of one shard. The sender has chosen: nobody else is looked for
- * here. Owned by the shard.
+ * Delivers messages that peers forward to this shard, and answers each frame. For a group the
+ * sender has already chosen the member, so no other member is tried here. Owned by the shard.
  */
 final class Arrivals {
-    /** Names that are remembered, so that they need not be made for each message. */
+    /** Size limit of the caches of publishers and parsed filters, which avoid allocation. */
     private static final int KNOWN = 4_096;
 
     private final LocalShard home;
@@ -55,7 +55,7 @@ final class Arrivals {
         this.credits = credits;
     }
 
-    /** A message for the plain subscribers of this node. */
+    /** Delivers a message to the plain (non-shared) subscribers of this node. */
     void plain(Peer peer, Frame.Plain frame) {
         home.meter().count(Counter.CLUSTER_ARRIVED);
         retryUnstorable();
@@ -95,7 +95,7 @@ final class Arrivals {
                 });
     }
 
-    /** A change of a retained message; true if it was not known here. */
+    /** Applies a peer's change of a retained message; true if the change was new here. */
     boolean retained(Frame.Retained frame) {
         return home.retain(message(frame.message()), frame.version());
     }
@@ -118,7 +118,7 @@ final class Arrivals {
                 home.now());
     }
 
-    /** Its publisher names the peer, so that a plain subscriber's trace shows the hop. */
+    /** The publisher carries the peer's name, so that a plain subscriber's trace shows the hop. */
     private Message traced(Carried carried, Peer peer) {
         Publisher publisher = tracedPublishers.get(carried.publisher());
         if (publisher == null || !peer.name().equals(publisher.node())) {
@@ -138,7 +138,7 @@ final class Arrivals {
         return publishers.computeIfAbsent(clientId, Publisher::new);
     }
 
-    /** A message for a member on this shard. */
+    /** Delivers a message to the group member that the peer chose, or refuses it. */
     void directed(Peer peer, Frame.Directed frame) {
         Session session = home.session(frame.member());
         Member member = session == null ? null : member(session, frame.group());
@@ -147,7 +147,7 @@ final class Arrivals {
             return;
         }
         if (frame.held() && !peer.name().equals(member.group().laneNode())) {
-            // Another node keeps the lanes by now, and has to know of every delivery.
+            // Another node owns the key queues now, and it must know of every locked key.
             answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
             return;
         }
@@ -195,7 +195,10 @@ final class Arrivals {
         return subscription == null ? null : subscription.member();
     }
 
-    /** As a group of this node would ask; below zero and not kept: it cannot take it. */
+    /**
+     * Claims a credit as a local group would. A negative result other than {@link Claim#KEPT} means
+     * that the member cannot take the message.
+     */
     private static long claim(Session session, Member member, Grant grant, Message message) {
         boolean counted = grant.qosOf(message) > 0;
         long claim = counted ? session.window().claim() : session.window().peek();
@@ -211,7 +214,7 @@ final class Arrivals {
         return stores && !home.canStore() ? Verdict.UNSTORABLE : null;
     }
 
-    /** Its node is responsible from now on, and says so when what has to be stored is safe. */
+    /** Takes responsibility for the message, and answers once its records are committed. */
     private void accept(
             PeerCredit credit, Frame.Directed frame, Message message, Grant grant, long claim) {
         home.meter().count(Counter.CLUSTER_ARRIVED);
@@ -243,7 +246,7 @@ final class Arrivals {
                 new Journal.Action() {
                     @Override
                     public void committed() {
-                        // As it is now: it may have been told of room meanwhile.
+                        // Reads the window again: a credit update may have been sent meanwhile.
                         answer(credit.peer, frame.id(), Verdict.ACCEPTED, told(credit));
                     }
 
@@ -254,7 +257,10 @@ final class Arrivals {
                 });
     }
 
-    /** In the batch of the message, so that the sender can learn its fate after any crash. */
+    /**
+     * Stores a QoS 2 receipt in the same batch as the message, so that after any crash the sender
+     * can ask whether the message arrived.
+     */
     void storeReceipt(Peer peer, long frameId, Message message) {
         Receipts receipts = message.qos() == 2 ? home.receipts() : null;
         Archive archive = home.archive();
@@ -275,7 +281,7 @@ final class Arrivals {
         return free;
     }
 
-    /** Answers once, and again in the same way if the peer repeats itself. */
+    /** Answers a frame, and records the verdict so that a resent copy gets the same answer. */
     void answer(Peer peer, long id, Verdict verdict, int free) {
         if (id == Frame.UNANSWERED) {
             return;

@@ -5,13 +5,13 @@ import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 
 /**
- * The surroundings of a node that is one of several.
+ * The identity of a cluster node, and its ports to the registry and to its peers.
  *
- * @param node its name, which no other has
- * @param incarnation tells its processes apart; rises with each start
+ * @param node the node's unique name
+ * @param incarnation identifies this process of the node; increases with each start
  * @param address where peers reach its link, as {@code host:port}
  * @param software version of the broker, for operators
- * @param adopter the node that runs this one in place of its dead process; else empty
+ * @param adopter the node that runs this one in place of its dead process; otherwise empty
  */
 public record ClusterPorts(
         String node,
@@ -22,10 +22,10 @@ public record ClusterPorts(
         Link link,
         ClusterSettings settings,
         String adopter) {
-    /** Of the frames that this version speaks. */
+    /** The version of the link protocol that this release uses. */
     public static final int PROTOCOL = 2;
 
-    /** Of a node that runs on its own machine. */
+    /** For a node that is not adopted. */
     public ClusterPorts(
             String node,
             long incarnation,
@@ -37,7 +37,7 @@ public record ClusterPorts(
         this(node, incarnation, address, software, registry, link, settings, "");
     }
 
-    /** For a replicated store, with the registry that its fencing guards. */
+    /** A copy for a node with a replicated store, using a registry that rejects fenced writes. */
     public ClusterPorts replicated(Registry guarded, String adoptedBy) {
         return new ClusterPorts(
                 node,

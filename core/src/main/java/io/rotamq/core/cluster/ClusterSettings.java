@@ -1,15 +1,15 @@
 package io.rotamq.core.cluster;
 
 /**
- * How long a node waits for others, in milliseconds, and how much it holds for them.
+ * Time-outs (in milliseconds) and limits for communication with peers.
  *
- * @param answerTimeout after which a message that a peer was asked to take is in doubt
- * @param ackWait how long a publisher's acknowledgement waits for peers at most
- * @param peerWait how long messages for plain subscribers of an unreachable peer are held
- * @param agreementWait how long SUBACK waits for the registry at most
- * @param takeoverWait how long CONNECT waits for a session that comes from a peer
- * @param peerBytes bytes of messages for plain subscribers that are held for one peer
- * @param replicated whether the store outlives the machine, so that another node can adopt it
+ * @param answerTimeout after this time an unanswered forwarded message is in doubt
+ * @param ackWait the longest that a publisher's acknowledgement waits for peers
+ * @param peerWait how long messages for plain subscribers of an unreachable peer are queued
+ * @param agreementWait the longest that SUBACK waits for the registry
+ * @param takeoverWait the longest that CONNECT waits for a session to migrate from a peer
+ * @param peerBytes limit on the bytes queued for the plain subscribers of one peer
+ * @param replicated whether the store is replicated, so that another node can adopt it
  */
 public record ClusterSettings(
         long answerTimeout,

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in its cluster, as operators see it.
+ * The cluster as one node sees it, for status pages and metrics.
  *
- * @param peers the other nodes that are registered, by name
- * @param known facts that the registry holds of other nodes
- * @param announced facts that this node has the registry hold
- * @param unheld how many of those the registry is not known to hold just now
- * @param registryWrites writes that this node handed to the registry since it began
- * @param outdated why what is known of the others may be old; null if it is not
+ * @param peers the other registered nodes, sorted by name
+ * @param known the number of registry records of other nodes
+ * @param announced the number of records that this node writes to the registry
+ * @param unheld how many of this node's records the registry has not confirmed
+ * @param registryWrites the number of registry writes since this node started
+ * @param outdated why the view of the other nodes may be stale; null if it is current
  */
 public record ClusterSnapshot(
         String node,
@@ -27,11 +27,11 @@ public record ClusterSnapshot(
     /**
      * Another node.
      *
-     * @param reachable whether there is a stream to it
-     * @param silent whether it did not answer in time, and nothing came from it since
-     * @param beyond whether there is no room for its plain subscribers, so that they get nothing
-     *     from this node
-     * @param members of groups
+     * @param reachable whether the link to it is up
+     * @param silent whether it missed an answer time-out and has sent nothing since
+     * @param beyond whether it exceeds the limit on peers, so that its plain subscribers get no
+     *     messages from this node
+     * @param members the number of its group members
      */
     public record PeerSnapshot(
             String node,

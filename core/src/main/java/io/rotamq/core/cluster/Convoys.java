@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keeps in order what is on its way to lanes on other nodes. Each message names the one before, and
- * is refused if that was; once one has to come back, or the lanes move, the group sends no more
- * until all are answered. Owned by the shard that owns the groups.
+ * Preserves the order of messages sent to key queues on another node. Each message names its
+ * predecessor and is refused if that was refused. After a refusal or a change of owner, the group
+ * pauses until every message in flight is answered. Owned by the shard that owns the groups.
  */
 final class Convoys {
     private final LocalShard home;
@@ -25,7 +25,7 @@ final class Convoys {
         this.home = home;
     }
 
-    /** A message sets out; returns the one before it, or 0. */
+    /** Appends a message to its group's chain; returns the id of its predecessor, or 0. */
     long joins(Group group, long id) {
         Convoy convoy = convoys.computeIfAbsent(group, _ -> new Convoy());
         long before = convoy.last;
@@ -42,7 +42,7 @@ final class Convoys {
         }
     }
 
-    /** A message has arrived, is lost, or is on its way back to the group. */
+    /** Removes a message that was accepted, dropped or returned to the group. */
     void leaves(Group group) {
         Convoy convoy = Objects.requireNonNull(convoys.get(group));
         if (--convoy.open == 0) {

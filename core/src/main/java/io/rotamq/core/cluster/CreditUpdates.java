@@ -26,16 +26,16 @@ final class CreditUpdates {
         final Session session;
         final Member member;
 
-        /** The process of the peer that all this is about. */
+        /** The peer's process that this state belongs to. */
         int process;
 
-        /** Since when the peer knows the member. */
+        /** The revision at which the peer saw the member join. */
         long joined;
 
         /** Deliveries sent under this window epoch or an earlier one are refused. */
         long refusedView = NONE;
 
-        /** How much the peer thinks that the member can take. */
+        /** The free credit last reported to the peer. */
         int told;
 
         PeerCredit(Peer peer, Session session, Member member) {
@@ -53,12 +53,12 @@ final class CreditUpdates {
             }
         }
 
-        /** How much it can take now. */
+        /** The member's free credit now. */
         int free() {
             return session.isOnline() ? session.window().room() : 0;
         }
 
-        /** Whether the peer gives it less than it might. */
+        /** Whether the peer assumes at most half of the member's free credit. */
         boolean isUnderrated(int free) {
             return free > 0 && told <= free / 2;
         }

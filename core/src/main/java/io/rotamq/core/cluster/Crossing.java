@@ -17,8 +17,8 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one shard in the cluster: what it sends to other nodes and what they send to its
- * sessions. Owned by the shard.
+ * One shard's entry point to the cluster. Composes the shard's forwarders, receivers and key queue
+ * ownership, and passes link events to them. Owned by the shard.
  */
 public final class Crossing {
     private static final long REFRESH = 250;
@@ -62,17 +62,17 @@ public final class Crossing {
         this.flushes = new Flushes(home, cluster);
     }
 
-    /** A publish of this shard begins; what is sent of it is waited for. */
+    /** Starts tracking the copies of a publish that are sent to other nodes. */
     public void begin(Message message) {
         passages.begin(message);
     }
 
-    /** What its acknowledgement waits for; null for nothing. */
+    /** Ends the tracking; returns the answers that the PUBACK waits for, or null if none. */
     public @Nullable Passage end() {
         return passages.end();
     }
 
-    /** Sends a message to the plain subscribers of other nodes, once to each. */
+    /** Sends a message once to each node in the bit set, for its plain subscribers. */
     public void plain(long peers, Message message) {
         long stored = message.stored() == null ? 0 : storedCopies(peers, message);
         for (long rest = peers; rest != 0; rest &= rest - 1) {
@@ -84,7 +84,7 @@ public final class Crossing {
         }
     }
 
-    /** Those of the matching nodes whose copies must be stored here until they confirm them. */
+    /** The subset of the nodes whose copies are stored here until those nodes confirm them. */
     public long storedCopies(long peers, Message message) {
         return peers == 0 || message.qos() == 0 || !cluster.settings().replicated()
                 ? 0
@@ -102,15 +102,16 @@ public final class Crossing {
         return false;
     }
 
-    /** A message was committed that a QoS 2 copy may be waiting for. */
+    /** Resumes the QoS 2 copies that were waiting for a message's commit. */
     public void confirmed() {
         toNodes.confirmed();
         deliveries.confirmed();
     }
 
     /**
-     * See {@link ReplicatedNodes#retire}. A hand-over counts only on two polls in a row, because at
-     * the first a message may still be in a mailbox, and peers' messages may still be accepted.
+     * See {@link ReplicatedNodes#retire}. A handover counts as complete only on two consecutive
+     * polls, because at the first a message may still be in a mailbox, and messages from peers may
+     * still be accepted.
      */
     public boolean retire(boolean handedOver) {
         boolean confirmed = handedOver && wasHandedOver;
@@ -132,7 +133,7 @@ public final class Crossing {
         home.afterCommit(-1, action);
     }
 
-    /** Sends a message to the member that was chosen, which is on another node. */
+    /** Sends a message to a group member on another node. */
     public void deliver(
             Member member,
             Grant grant,
@@ -143,7 +144,7 @@ public final class Crossing {
         deliveries.send(member, grant, message, epoch, hold, keep);
     }
 
-    /** A credit that was claimed for such a member is not needed. */
+    /** Releases an unused credit that was claimed for a member on another node. */
     public void unclaim(Member member, long epoch) {
         RemoteSession session = (RemoteSession) member.recipient();
         Effect effect = session.returned(epoch);
@@ -154,12 +155,12 @@ public final class Crossing {
         }
     }
 
-    /** A session of this shard can take work, of which others were told otherwise. */
+    /** Reports to peers that the window of a local session has reopened. */
     public void hasRoom(Session session) {
         credits.hasRoom(session);
     }
 
-    /** Runs an action when all has arrived that any node routed before it knew that revision. */
+    /** Runs an action once every message that any node routed before that revision has arrived. */
     public void flush(long revision, Runnable done) {
         flushes.await(revision, done);
     }
@@ -176,22 +177,21 @@ public final class Crossing {
         toNodes.whenFlushed(peer, action);
     }
 
-    /** Where lanes are of groups that this shard owns. */
     public Lanes lanes() {
         return lanes;
     }
 
     /**
-     * The node is being stopped: lanes and backlogs go to others.
+     * One step of a graceful shutdown: moves key queues and backlogs to other nodes.
      *
-     * @return whether all has gone, and all that was sent is answered
+     * @return whether everything has moved and every forwarded message is answered
      */
     public boolean leave() {
         cluster.leave();
         return evacuation.proceed() && open() == 0 && lanes.isAtRest();
     }
 
-    /** Messages that were sent to other nodes and are not answered. */
+    /** The number of unanswered messages sent to other nodes. */
     public int open() {
         return deliveries.open() + toNodes.open();
     }

@@ -18,7 +18,7 @@ import java.util.Collection;
 import java.util.Deque;
 
 /**
- * Applies the outcome of a remote delivery to its group: credit, key holds, stored references and
+ * Applies the outcome of a remote delivery to its group: credit, key locks, stored references and
  * redispatch. Owned by the sending shard.
  */
 final class DeliveryOutcomes {
@@ -135,7 +135,7 @@ final class DeliveryOutcomes {
         }
     }
 
-    /** The peer's receipts have told whether it has a delivery that was in doubt. */
+    /** Finishes a delivery that was in doubt, once the peer's receipts show whether it arrived. */
     void resolved(ToMember delivery, boolean accepted) {
         if (accepted) {
             accepted(delivery);

@@ -9,16 +9,16 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
-/** A message that was sent to a peer and that is not answered. Owned by the shard that sent it. */
+/** A message sent to a peer and not yet answered. Owned by the sending shard. */
 abstract sealed class Departure {
     final long id;
     final Peer peer;
     final Message message;
 
-    /** The process that it is meant for. */
+    /** The peer's process that the message is addressed to. */
     long incarnation;
 
-    /** What the publisher's acknowledgement waits for. */
+    /** The publisher's acknowledgement that waits for this answer; null if none does. */
     @Nullable Passage passage;
 
     private Departure(long id, Peer peer, Message message) {
@@ -28,15 +28,15 @@ abstract sealed class Departure {
     }
 
     /**
-     * Whether it is a QoS 2 publish that is not committed, so that its publisher would repeat it
-     * after a crash. The shard is then told of the commit.
+     * Whether this is an uncommitted QoS 2 publish, which its publisher would resend after a crash.
+     * If so, the shard is notified of the commit.
      */
     boolean awaitsPublish(int shard) {
         Stored stored = message.stored();
         return message.qos() == 2 && stored != null && stored.isAwaitedBy(shard);
     }
 
-    /** The publisher need not wait for it any more. */
+    /** Stops the publisher's acknowledgement from waiting for this message. */
     void settle() {
         Passage waited = passage;
         passage = null;
@@ -45,7 +45,7 @@ abstract sealed class Departure {
         }
     }
 
-    /** To the member that was chosen. */
+    /** A message for a group member, or for a group's key queues, on another node. */
     static final class ToMember extends Departure {
         final Member member;
         final RemoteSession session;
@@ -55,24 +55,24 @@ abstract sealed class Departure {
         final long view;
 
         /**
-         * What the delivery holds until it is over, or to lanes until they have it; null for
-         * nothing.
+         * The key lock, held until the delivery ends or the queue owner accepts the message; null
+         * if there is none.
          */
         final @Nullable Hold hold;
 
-        /** The one before it on the way to lanes, if that was not answered; else 0. */
+        /** The id of the previous unanswered message for the same key queues; otherwise 0. */
         long after;
 
-        /** What keeps the message in the store until it is answered; null for nothing. */
+        /** Keeps the message in the store until it is answered; null if it is not stored. */
         final @Nullable Keep keep;
 
-        /** The latest time that it was sent, or came to be in doubt. */
+        /** When the message was last sent, or when it became in doubt. */
         long sentAt;
 
-        /** Whether a credit was claimed for it that has not come back. */
+        /** Whether it holds a credit of the member's window. */
         boolean claimed;
 
-        /** Its record while a replicated peer may have it; QoS 2 only. */
+        /** The key of its stored record while a replicated peer may have it; QoS 2 only. */
         @Nullable ForwardKey forward;
 
         /** Whether it waits for the commit of the shard's journal. */
@@ -97,38 +97,38 @@ abstract sealed class Departure {
             this.sentAt = sentAt;
         }
 
-        /** Whether the peer says when the delivery is over. */
+        /** Whether the key stays locked until the peer reports the end of the delivery. */
         boolean isHeld() {
             return hold != null && !session.isLanes();
         }
 
-        /** Whether it was given out by lanes, or waited in them. */
+        /** Whether the message comes from this node's key queues. */
         boolean isOfLanes() {
             return hold != null
                     || (session.isLanes() && session.seniority(message, null) != Frame.Lane.NEW);
         }
 
-        /** Whether it may be sent to the same process again, and to nobody else before. */
+        /** Whether it must be resent to the same process before anyone else may get it. */
         boolean isBound() {
             return qos == 2 || (qos == 1 && session.isLanes());
         }
     }
 
     /**
-     * Whom a group chose.
+     * The member that a group chose.
      *
-     * @param qos of the delivery
+     * @param qos the QoS of the delivery
      */
     record Choice(Member member, RemoteSession session, int qos, long view, boolean claimed) {}
 
-    /** To the plain subscribers of a node. */
+    /** A message for the plain subscribers of another node. */
     static final class ToNode extends Departure {
         boolean sent;
 
         /** Null if the copy is only in memory. */
         @Nullable Keep keep;
 
-        /** The latest time. */
+        /** When the message was last sent. */
         long sentAt;
 
         ToNode(long id, Peer peer, Message message) {

@@ -11,24 +11,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The backlogs of a node that is being stopped go to nodes that stay, the way messages go to lanes
- * there: so nothing waits on a disk that may never come back. Groups with lanes see to that
- * themselves ({@link Lanes}). For the groups that one shard owns, and owned by it.
+ * Moves the backlogs of a node that is shutting down to the remaining nodes, so that no message is
+ * left on a disk that may never return. Messages travel in the same frames as those for key queues.
+ * Groups with key queues are moved by {@link Lanes} instead. Owned by the shard that owns the
+ * groups.
  */
 final class Evacuation {
-    /** An heir that takes nothing for so many milliseconds is full: the next gets the rest. */
+    /** A successor that accepts nothing for this long is considered full, and the next is tried. */
     private static final long PATIENCE = 1_000;
 
     private final LocalShard home;
     private final Cluster cluster;
     private final RemoteDeliveries deliveries;
 
-    /** They give nothing out until all that is under way is answered, which keeps their order. */
+    /** Groups that dispatch nothing until their messages in flight are answered, to keep order. */
     private final Set<Group> closed = new LinkedHashSet<>();
 
     private final Map<Group, Progress> progress = new HashMap<>();
 
-    /** So many messages of a group have waited here since then. */
+    /** The smallest backlog seen for a group, and when it was reached. */
     private record Progress(long pending, long since) {}
 
     Evacuation(LocalShard home, Cluster cluster, RemoteDeliveries deliveries) {
@@ -37,7 +38,7 @@ final class Evacuation {
         this.deliveries = deliveries;
     }
 
-    /** Gets on with it; true if nothing waits here that another node could have. */
+    /** Advances the handover; true when no message is left that another node could take. */
     boolean proceed() {
         List<String> heirs = cluster.heirs();
         List<Group> waiting = home.groups().waiting();
@@ -63,8 +64,8 @@ final class Evacuation {
     }
 
     /**
-     * What is refused is sent again and again, so that only a new low is progress. An heir that has
-     * not answered is slow, not full.
+     * Refused messages are resent repeatedly, so only a new minimum of the backlog counts as
+     * progress. A successor that has not answered yet is slow, not full.
      */
     private boolean isStuck(Group group) {
         Progress latest =

@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds out when nothing is on its way to this node any more that was routed by old knowledge: a
- * session that has moved is kept here until then, and sends on what comes. No time would be long
- * enough, for a node's watch or stream may lag by any. One question serves all that wait. Owned by
- * a shard.
+ * Detects when no message routed by an old registry revision is still on its way to this node.
+ * Until then, a session that has migrated stays here and forwards what arrives. A fixed delay would
+ * not be safe, because a peer's watch or link can lag without limit. One request to the peers
+ * serves all earlier waiters. Owned by a shard.
  */
 final class Flushes {
-    /** How often a question is repeated, in milliseconds. */
     private static final long REPEAT = 50;
 
     private final LocalShard home;
@@ -25,7 +24,7 @@ final class Flushes {
     private final Ids ids;
     private final Deque<Wait> waits = new ArrayDeque<>(0);
 
-    /** The latest question that each peer has answered. */
+    /** The id of the latest request that each peer has answered. */
     private final Map<Peer, Long> answers = new HashMap<>();
 
     private long nextQuestion;
@@ -39,8 +38,9 @@ final class Flushes {
     }
 
     /**
-     * Runs an action when all nodes know a revision, and all that they sent before is with the
-     * sessions of this shard; at the latest when they would have given that up.
+     * Runs an action once all nodes have applied a revision and their earlier messages have reached
+     * this shard's sessions. Without replication it runs at the latest when the peers would have
+     * dropped those messages.
      */
     void await(long revision, Runnable done) {
         long wanted =
@@ -57,7 +57,7 @@ final class Flushes {
         tick(home.now());
     }
 
-    /** The registry has started counting again, and may never reach the awaited revisions. */
+    /** The registry's revisions have restarted, and may never reach the awaited ones. */
     void forgetRevisions() {
         for (int left = waits.size(); left > 0; left--) {
             Wait wait = waits.remove();
@@ -79,7 +79,7 @@ final class Flushes {
         settle();
         if (!waits.isEmpty() && now >= nextQuestion) {
             nextQuestion = now + REPEAT;
-            // A peer whose watch lags all the time may never know what the latest asks for.
+            // A peer whose watch always lags may never reach the newest request's revision.
             ask(waits.getFirst().question());
             if (waits.size() > 1) {
                 ask(waits.getLast().question());

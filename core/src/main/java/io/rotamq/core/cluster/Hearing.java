@@ -14,11 +14,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears the peers, each on one thread of the link at a time, and posts what they say to the shard
- * that it concerns.
+ * Receives frames from peers, filters out duplicates and posts each frame to the shard that handles
+ * it. Called on one link thread at a time for each peer.
  */
 final class Hearing implements Link.Listener {
-    /** Groups that are kept in mind for each peer. */
+    /** Size limit of each peer's cache of groups by name. */
     private static final int KNOWN_GROUPS = 4_096;
 
     private final Cluster cluster;
@@ -85,7 +85,7 @@ final class Hearing implements Link.Listener {
         }
     }
 
-    /** If it is too early the peer asks again. */
+    /** Ignores a request for a revision that is not applied yet; the peer repeats it. */
     private void flush(Peer peer, Frame.Flush question) {
         if (!cluster.knows(question.revision())) {
             return;
@@ -170,7 +170,7 @@ final class Hearing implements Link.Listener {
         node.execute(shard, () -> crossing.directed(peer, frame));
     }
 
-    /** Messages of one publisher stay in order. */
+    /** Selects the shard by publisher, which keeps each publisher's messages in order. */
     private void arrives(Peer peer, Frame.Plain frame) {
         if (isNew(peer, frame.id(), frame.message())) {
             int shard = shard(frame.message());
@@ -180,7 +180,7 @@ final class Hearing implements Link.Listener {
         }
     }
 
-    /** Before the message itself, which is for plain subscribers. */
+    /** Uses the same shard as the plain message that follows it, so that it is applied first. */
     private void arrives(Peer peer, Frame.Retained frame) {
         int shard = shard(frame.message());
         Crossing crossing = node.crossing(shard);
@@ -191,7 +191,7 @@ final class Hearing implements Link.Listener {
         return Math.floorMod(message.publisher().hashCode(), node.shards());
     }
 
-    /** What was answered before is answered in the same way. */
+    /** False for a duplicate, which gets the same answer as the original. */
     private boolean isNew(Peer peer, long id, Carried message) {
         return message.publish().qos() == 0 || isNew(peer, id);
     }
@@ -230,7 +230,7 @@ final class Hearing implements Link.Listener {
         }
     }
 
-    /** First every shard sends again what it holds, and then new messages go there. */
+    /** Every shard resends its unanswered messages before the peer gets any new ones. */
     @Override
     public void up(String to, long incarnation) {
         Peer peer = cluster.known(to);

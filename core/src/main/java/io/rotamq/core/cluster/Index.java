@@ -18,12 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the registry says of the other nodes, and what follows from it: who is there, their routes,
- * their members. Fed by the registry's thread; everything under the monitor, in which the routes
- * and groups of the node are changed but nothing is waited for.
+ * The registry records of the other nodes: their registrations, routes and group members. Applies
+ * each change to this node's routes and groups. Updated by the registry's thread. All state is
+ * guarded by the monitor, and nothing blocks while it is held.
  *
- * <p>A subscription ends at once only if its node removed it. One that is lost with a lease, a
- * process or the registry's data lingers in {@link PlaceholderMembers} or {@link StaleRoutes}.
+ * <p>A subscription ends immediately only if its node removed it. One that is lost with a lease, a
+ * process or the registry's data stays for a grace period in {@link PlaceholderMembers} or {@link
+ * StaleRoutes}.
  */
 final class Index {
     private static final Comparator<Entry> BY_AGE =
@@ -36,7 +37,7 @@ final class Index {
     private final PlaceholderMembers placeholders;
     private final StaleRoutes staleRoutes;
 
-    /** Whether either has entries; otherwise {@link #tick} need not wait for the monitor. */
+    /** Whether a grace period is running; if not, {@link #tick} skips the monitor. */
     private volatile boolean lingering;
 
     Index(ClusterPorts ports, Peers peers, Neighbours neighbours, PlaceholderMembers placeholders) {
@@ -47,7 +48,7 @@ final class Index {
         this.neighbours = neighbours;
     }
 
-    /** The node that a key belongs to; null if it belongs to none, or to nobody's members. */
+    /** The node that a key belongs to; null for an unknown or cluster-wide key. */
     static @Nullable String node(@Nullable Keys key) {
         return switch (key) {
             case Keys.OfNode(String node) -> node;
@@ -62,10 +63,10 @@ final class Index {
         return entries.size();
     }
 
-    /** All there is: replaces what was known. */
+    /** Replaces all records; {@code wiped} if the registry has lost data. */
     synchronized void snapshot(Collection<Entry> all, boolean wiped) {
         if (wiped) {
-            // No node has retired by that: it writes its record again, or is adopted.
+            // This is no retirement: the node rewrites its store record, or is adopted.
             entries.keySet().removeIf(key -> Keys.parse(key) instanceof Keys.OfStore);
         }
         Map<String, Entry> now = new HashMap<>();
@@ -93,9 +94,9 @@ final class Index {
         return node != null && !node.equals(self);
     }
 
-    /** Changes in order; those of one revision in that of their keys, so that all nodes agree. */
+    /** Applies changes in order, by key within a revision, so that all nodes agree. */
     synchronized void changed(List<Change> changes) {
-        // Nodes first: the keys that go in the same revision went with the lease.
+        // Registrations first: keys removed in the same revision expired with the lease.
         for (Change change : changes) {
             if (change instanceof Change.Removed(String key)
                     && Keys.parse(key) instanceof Keys.OfNode) {
@@ -168,7 +169,7 @@ final class Index {
                 && entries.containsKey(entry.key());
     }
 
-    /** A lost node whose records were wiped: what lingers of them must last until it is adopted. */
+    /** Whether a lost node's records were wiped. Its subscriptions must stay until adoption. */
     private boolean isUnrecorded(Peer peer) {
         return peer.replicated
                 && !peer.isLive()
@@ -205,7 +206,7 @@ final class Index {
                 || record.revision() < registration.revision();
     }
 
-    /** A record is gone; {@code lost} unless its node is known to have ended the subscription. */
+    /** Removes a record; {@code lost} unless its node is known to have ended the subscription. */
     private void removed(String text, boolean lost) {
         Entry entry = entries.remove(text);
         if (entry == null) {
@@ -250,7 +251,7 @@ final class Index {
         }
     }
 
-    /** Ends grace periods; {@code outdated} if the registry is not being heard. */
+    /** Ends grace periods, unless the view of the registry is {@code outdated}. */
     void tick(long now, boolean outdated) {
         if (lingering) {
             expire(now, outdated);
@@ -268,7 +269,7 @@ final class Index {
         lingering = !placeholders.isEmpty() || !staleRoutes.isEmpty();
     }
 
-    /** There is a stream to a process of the peer; returns what tells it from others. */
+    /** Records a new link stream to the peer, and returns the stream's generation. */
     synchronized long stream(Peer peer, long incarnation) {
         if (peer.isReachable()) {
             neighbours.reachable(peer, false);
@@ -277,7 +278,7 @@ final class Index {
         return peer.stream.incrementAndGet();
     }
 
-    /** All shards may send to the peer now, if the stream is still that one. */
+    /** Marks the peer reachable once all shards are ready, unless the stream has changed. */
     synchronized void opened(Peer peer, long stream) {
         if (peer.stream.get() == stream) {
             neighbours.reachable(peer, true);

@@ -18,7 +18,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.List;
 
-/** Messages that other nodes send for lanes which one shard keeps. Owned by the shard. */
+/** Adds messages from other nodes to the key queues that one shard owns. Owned by the shard. */
 final class LaneArrivals {
 
     private final LocalShard home;
@@ -40,8 +40,8 @@ final class LaneArrivals {
     }
 
     /**
-     * What waited for a group without lanes at a node that stops; it stays there if the backlog
-     * here is full.
+     * Accepts a backlog message from a node that is shutting down, for a group without key queues.
+     * If the local backlog is full, the message stays with the sender.
      */
     void inherit(Peer peer, Group group, Frame.Lane frame) {
         if (!group.hasRoomFor(message(frame.message()))) {
@@ -51,12 +51,11 @@ final class LaneArrivals {
         }
     }
 
-    /** This node is responsible from now on, and says so when what has to be stored is safe. */
+    /** Takes responsibility for the message, and answers once its records are committed. */
     void accept(Peer peer, Tenure tenure, Frame.Lane frame) {
         Group group = tenure.group;
         boolean fresh = frame.seniority() == Frame.Lane.NEW;
-        // What is new waits where it came in until the lanes are open: they may move on before
-        // that.
+        // New messages wait at their sender while the group is paused: the owner may change again.
         if ((fresh && tenure.closed)
                 || (frame.after() != 0 && !peer.recognition().isTaken(frame.after()))) {
             refuse(peer, frame);
@@ -95,14 +94,14 @@ final class LaneArrivals {
         home.afterCommit(since, new Answering(peer, tenure, frame.id()));
     }
 
-    /** If it was given out, its key is free only when it stands first in its lane again. */
+    /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
     private void takeBack(Tenure tenure, Pending pending) {
         long identity = pending.message().identity();
         KeyHolds holds = home.groups().keyHolds();
         boolean held = holds.isHeld(tenure.group, identity);
         tenure.ends(identity);
         if (tenure.closed) {
-            // As long as lanes are coming they are waited for.
+            // The time-out restarts as long as the previous owner's messages keep arriving.
             tenure.begun = home.now();
         }
         home.groups().takeBack(tenure.group, List.of(pending));
@@ -139,7 +138,9 @@ final class LaneArrivals {
                 && tenure.group.pending() >= limits.maximumMessages();
     }
 
-    /** Publishers of other nodes are slowed there, for what finds no room here waits there. */
+    /**
+     * The credit to grant. Without credit, messages queue at the peer, which slows its publishers.
+     */
     private static int room(Tenure tenure, Peer peer) {
         if (tenure.closed || !isHigh(tenure.group)) {
             return RemoteSession.LANE_WINDOW;
@@ -154,7 +155,7 @@ final class LaneArrivals {
                 || group.pending() >= Math.min(limits.highWater(), limits.maximumMessages());
     }
 
-    /** Tells those who were told that there is no room when there is. */
+    /** Sends new credit to the peers that were refused, once the backlog has shrunk. */
     void tellRoom(Tenure tenure) {
         Group group = tenure.group;
         if (tenure.full.isEmpty() || isHigh(group)) {

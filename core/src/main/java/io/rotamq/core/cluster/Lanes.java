@@ -19,36 +19,35 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes of {@code key_shared} groups in a cluster: one node keeps those of a group, and gives
- * out one message of each key at a time; all others send theirs to it. All nodes agree which one
- * that is as soon as they know the same nodes ({@link Responsible}).
+ * Decides which node owns the key queues of each {@code key_shared} group, and transfers them. The
+ * owner dispatches one message per key at a time, and the other nodes forward their messages to it.
+ * Nodes with the same membership view compute the same owner ({@link Responsible}).
  *
- * <p>Who has become the keeper asks all others, and gives nothing out before they have answered.
- * Whoever is asked sends its messages to the new keeper from then on, refuses what an earlier one
- * still gives to its members, hands over what waits in lanes here, and then says which keys its own
- * members hold. So nothing of a key is given out twice, or too early, while nodes come and go in
- * good order. Of a keeper that was killed the others know what their members hold; what waited in
- * its lanes is on its disk.
+ * <p>A new owner queries all other nodes, and dispatches nothing until they have answered. A
+ * queried node sends its messages to the new owner, refuses deliveries from the previous owner,
+ * hands over its own queued messages, and then reports the keys that its members have locked. So no
+ * key is dispatched twice or out of order while nodes join and leave gracefully. If an owner
+ * crashes, the other nodes still report their locks; its queued messages remain on its disk.
  *
- * <p>For the groups that one shard owns, and owned by it.
+ * <p>Covers the groups of one shard, and is owned by that shard.
  */
 public final class Lanes {
-    /** How often a question is repeated that is not answered, in milliseconds. */
+    /** Interval at which an unanswered query is repeated. */
     private static final long REPEAT = 250;
 
-    /** How long the lanes wait for nodes that are there and do not answer, in milliseconds. */
+    /** How long a new owner waits for registered nodes that do not answer. */
     private static final long PATIENCE = 5_000;
 
-    /** How often others are asked whether they told of all deliveries that are over. */
+    /** Interval at which remote key locks are verified, in case an unlock frame was lost. */
     private static final long REVISION = 5_000;
 
     private static final long SOON = 1_000;
 
-    /** Messages that hold keys that go in one frame. */
+    /** The most key locks reported in one frame. */
     private static final int PIECE = 500;
 
     /**
-     * Above every arrival, and the same for every adopter, so that a second one keeps the order.
+     * Greater than every arrival number, and constant, so that a second adopter keeps the order.
      */
     private static final long ALL_ARRIVALS = 1L << 58;
 
@@ -59,7 +58,7 @@ public final class Lanes {
     private final LaneArrivals arrivals;
     private final Map<Group, Tenure> tenures = new LinkedHashMap<>();
 
-    /** Ends of deliveries that found no room in the stream. */
+    /** Unlock frames that the link had no room for. */
     private final Deque<Frame.Over> unsent = new ArrayDeque<>(0);
 
     private List<String> nodes = List.of();
@@ -81,13 +80,13 @@ public final class Lanes {
         return node.equals(cluster.ports().node());
     }
 
-    /** A group wants lanes from now on, and is closed until it is known where they are. */
+    /** Starts managing a group that needs key queues. It is paused until its owner is known. */
     void attend(Group group) {
         Tenure known = tenures.get(group);
         if (known == null) {
             tenures.put(group, new Tenure(group));
         } else if (known.closed) {
-            home.groups().returned(group); // it was closed twice
+            home.groups().returned(group); // it was paused twice
         } else {
             known.closed = true;
             known.keeps = false;
@@ -95,7 +94,10 @@ public final class Lanes {
         decide(tenures.get(group));
     }
 
-    /** Other nodes are there than before, or this one was none of them for a while. */
+    /**
+     * Recomputes the owners after a membership change. With {@code anew}, this node had lost its
+     * lease and must acquire its queues again.
+     */
     void reconsider(boolean anew) {
         nodes = cluster.lasting();
         for (Tenure tenure : new ArrayList<>(tenures.values())) {
@@ -131,7 +133,7 @@ public final class Lanes {
         open(tenure);
     }
 
-    /** Lanes on another node get nothing more from here. */
+    /** Stops sending messages to the remote owner. */
     private void leave(Tenure tenure) {
         RemoteSession there = tenure.there;
         if (there != null) {
@@ -151,7 +153,7 @@ public final class Lanes {
         }
     }
 
-    // ---- lanes here
+    // ---- this node is the owner
 
     private void keep(Tenure tenure) {
         if (!tenure.keeps) {
@@ -211,7 +213,7 @@ public final class Lanes {
         tenure.awaited.forEach(peer -> link.send(peer.name(), question));
     }
 
-    /** A peer says which keys deliveries of its own hold. */
+    /** Handles a peer's report of the keys that its deliveries have locked. */
     void held(Peer peer, Group group, Frame.LanesHeld frame) {
         Tenure tenure = tenures.get(group);
         if (tenure == null || frame.round() != tenure.round || !tenure.awaited.contains(peer)) {
@@ -232,8 +234,7 @@ public final class Lanes {
             return;
         }
         if (tenure.closed && !tenure.adopted.equals(tenure.adoptedBefore)) {
-            // A session that moved may have come to one node after its answer and left another
-            // before.
+            // A migrating session may have been missed by both its old and its new node's report.
             nextRound(tenure);
         } else {
             conclude(tenure);
@@ -255,7 +256,7 @@ public final class Lanes {
         tenure.nextQuestion = home.now() + (doubtful ? SOON : REVISION);
     }
 
-    /** A delivery of a peer that held a key is over. */
+    /** Unlocks the key of a delivery that has ended on a peer. */
     void over(Group group, long message) {
         Tenure tenure = tenures.get(group);
         if (tenure != null && tenure.keeps) {
@@ -264,7 +265,7 @@ public final class Lanes {
         }
     }
 
-    /** A message for the lanes of a group. */
+    /** Accepts or refuses a message that a peer sends for a group's key queues. */
     void arrives(Peer peer, Group group, Frame.Lane frame) {
         Tenure tenure = tenures.get(group);
         if (!group.hasLanes() && !peer.isLasting() && !cluster.isLeaving()) {
@@ -276,7 +277,7 @@ public final class Lanes {
         }
     }
 
-    // ---- lanes elsewhere
+    // ---- another node is the owner
 
     private void follow(Tenure tenure, Peer keeper) {
         RemoteSession before = tenure.there;
@@ -301,7 +302,7 @@ public final class Lanes {
         open(tenure);
     }
 
-    /** A peer keeps the lanes from now on, or asks again. */
+    /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
     void wanted(Peer peer, @Nullable Group group, Frame.LanesWanted frame) {
         if (cluster.replicated().isRecovering(frame.group())) {
             return;
@@ -323,9 +324,9 @@ public final class Lanes {
     }
 
     /**
-     * What waited in lanes here has to be with the new keeper, and it has to be known whether
-     * deliveries that were given out from here have begun. Then a word passes through all shards,
-     * so that what they have under way comes before the answer.
+     * Answers the owner's query once the local queues are handed over and every delivery dispatched
+     * from them is answered. A barrier through all shards comes first, so that their pending work
+     * is included in the report.
      */
     private void answer(Tenure tenure) {
         if (!tenure.answering && isDone(tenure)) {
@@ -363,7 +364,7 @@ public final class Lanes {
                             asker.name(),
                             new Frame.LanesHeld(group, tenure.askersRound, adopted, piece, false))
                     != Link.Sent.QUEUED) {
-                return; // it asks again
+                return; // the owner repeats its query
             }
         }
         List<Carried> rest = List.copyOf(held.subList(from, held.size()));
@@ -371,7 +372,7 @@ public final class Lanes {
                 asker.name(), new Frame.LanesHeld(group, tenure.askersRound, adopted, rest, true));
     }
 
-    /** A delivery is over that held a key of lanes which another node keeps. */
+    /** Tells the remote owner that a local delivery has ended and its key is unlocked. */
     public void freed(Group group, long message) {
         unsent.add(new Frame.Over(group.toString(), message));
         sendOvers();
@@ -384,14 +385,14 @@ public final class Lanes {
             if (keeper != null && !isSelf(keeper) && link.send(keeper, next) == Link.Sent.FULL) {
                 return;
             }
-            // If there is no stream the keeper asks for what it missed.
+            // If the link is down, the owner's next query finds the unlocked key.
             unsent.remove();
         }
     }
 
-    // ---- from time to time
+    // ---- periodic work
 
-    /** Whether no lanes of this shard are on their way to another node. */
+    /** Whether no transfer of key queues to another node is in progress. */
     boolean isAtRest() {
         return tenures.values().stream().allMatch(each -> each.asker == null);
     }
@@ -439,7 +440,7 @@ public final class Lanes {
         }
     }
 
-    /** A peer is not there any more. */
+    /** Handles a peer that has lost its registration. */
     void dead(Peer peer) {
         for (Tenure tenure : tenures.values()) {
             tenure.full.remove(peer);

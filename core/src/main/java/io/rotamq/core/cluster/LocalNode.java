@@ -13,34 +13,33 @@ import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
-/** The node as its part in the cluster sees it; any thread. */
+/** The operations of the local node that the cluster code needs. Any thread. */
 public interface LocalNode {
     int shards();
 
-    /** Does something on a shard's loop. */
+    /** Runs an action on a shard's event loop. */
     void execute(int shard, Runnable action);
 
     Routes routes();
 
-    /** Members of the group changed, or can take work; something may wait. */
+    /** Schedules the dispatch of a group's backlog, after its members or their credit changed. */
     void wantsWork(Group group);
 
-    /** The member can take work; something may wait. */
+    /** Schedules the dispatch of queued messages to a member that has credit again. */
     void wantsWork(Member member);
 
-    /** The last member of the group has left. */
+    /** Schedules the clean-up of a group whose last member has left. */
     void ended(Group group);
 
-    /** Its retained messages. */
     RetainedStore retained();
 
-    /** The shard that has the session of a client; -1 if there is none. */
+    /** The shard that owns a client's session; -1 if there is none. */
     int shardOf(String clientId);
 
     /** The part of a shard in the cluster; used by that shard. */
     Crossing crossing(int shard);
 
-    /** A shard as its part in the cluster sees it; used on the shard alone. */
+    /** The operations of one shard that forwarding needs. Called only on that shard. */
     public interface LocalShard extends SessionPort {
         /** The session of a client, if it is on this shard. */
         @Nullable Session session(String clientId);
@@ -48,39 +47,41 @@ public interface LocalNode {
         /** The backlogs of the groups that the shard owns. */
         GroupOwner groups();
 
-        /** Gives a message back to its group, but not at once: a group may be at work just now. */
+        /** Returns a message to its group through the mailbox, as the group may be dispatching. */
         void takeBackLater(Group group, Pending pending);
 
-        /** Gives a message to the plain subscribers of all shards. */
+        /** Delivers a message to the plain subscribers of all shards. */
         void plain(Message message, Taken taken);
 
-        /** A change of a retained message that another node made; true if it was not known. */
+        /** Applies a peer's change of a retained message; true if the change was new here. */
         boolean retain(Message message, Frame.Version version);
 
-        /** Orders messages by their arrival here. */
+        /** The next arrival number, which orders messages on this node. */
         long nextArrival();
 
-        /** How far the journal is written; to be asked before something is done that may write. */
+        /** The journal's write position, to be passed to {@link #afterCommit}. */
         long written();
 
-        /** Does something at once, or after the commit if anything was written since. */
+        /**
+         * Runs an action after the commit, or at once if nothing was written since that position.
+         */
         void afterCommit(long since, Journal.Action action);
 
-        /** Whether something new may be accepted that has to be stored. */
+        /** Whether the store accepts new messages. */
         boolean canStore();
 
-        /** Gives the store what was written so far. */
+        /** Submits the journal's pending writes to the store. */
         void handOver();
 
-        /** Does something later on this shard. */
+        /** Runs an action in a later turn of this shard. */
         void later(Runnable action);
 
-        /** What became of a message for plain subscribers. */
+        /** The outcome of a delivery to plain subscribers. */
         interface Taken {
-            /** Every shard has it, and what has to be stored is safe. */
+            /** Every shard has the message, and its records are committed. */
             void taken();
 
-            /** It is not known whether it is stored. */
+            /** The commit failed, so the message may not be stored. */
             void failed();
         }
     }

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Puts the routes and members of other nodes into the indexes and groups of this one, and takes
- * them out. Under the monitor of {@link Index}; what waits in a group is left to the group's shard.
+ * Adds the routes and group members of other nodes to this node's routing tables, and removes them.
+ * Changes are made under the monitor of {@link Index}. Backlogs are dispatched by each group's own
+ * shard.
  */
 final class Neighbours {
     private final LocalNode node;
@@ -33,7 +34,7 @@ final class Neighbours {
     private Consumer<String> beyond = name -> {};
 
     /**
-     * @param dead told of a node that is not there any more, after its members have left
+     * @param dead called for a node that has lost its registration, after its members have left
      */
     Neighbours(
             LocalNode node,
@@ -49,14 +50,12 @@ final class Neighbours {
         this.dead = dead;
     }
 
-    /** Who is told of a node for which there is no bit; before any comes. */
+    /** Sets the listener for peers that get no route slot; before the node joins. */
     void beyond(Consumer<String> hearer) {
         beyond = hearer;
     }
 
-    /**
-     * Gives a bit to a node that came when all were taken; true if its routes have to be applied.
-     */
+    /** Gives a route slot to a peer that has none; true if its routes must now be applied. */
     boolean seat(Peer peer) {
         if (!peer.isBeyond()) {
             return false;
@@ -65,7 +64,7 @@ final class Neighbours {
         return peer.slot >= 0;
     }
 
-    /** A node is there, or another process of it; true if what belongs to it has to be applied. */
+    /** Handles a new or changed registration; true if the peer's records must now be applied. */
     boolean comes(Peer peer, NodeRecord record) {
         NodeRecord before = peer.record();
         peer.record(record);
@@ -94,7 +93,7 @@ final class Neighbours {
         return true;
     }
 
-    /** All its members get the places that follow from its new rank. */
+    /** Re-adds a peer's members at the positions that follow from its new rank. */
     private void standAnew(Peer peer) {
         for (RemoteSession session : new ArrayList<>(peer.members().values())) {
             Member member = session.member();
@@ -107,7 +106,7 @@ final class Neighbours {
         }
     }
 
-    /** A node is not there any more. */
+    /** Handles the loss of a peer's registration. */
     void goes(Peer peer) {
         if (!peer.isLive()) {
             return;
@@ -201,7 +200,7 @@ final class Neighbours {
         ask(made.group());
     }
 
-    /** What a delivery owes to it is its node's business; the QoS decides how it is sent there. */
+    /** Only the QoS matters for forwarding; the member's node applies the other options. */
     private static Grant grant(MemberRecord record) {
         return Grant.of(record.qos(), false, false, 0, 0);
     }
@@ -220,7 +219,9 @@ final class Neighbours {
         ask(group);
     }
 
-    /** It is known since when a member is there: that may decide who is active. */
+    /**
+     * Re-elects the active member of a failover or exclusive group after a member's age changed.
+     */
     static void aged(Member member) {
         Group group = member.group();
         StrategyName strategy = group.settings().choice().strategy();
@@ -248,7 +249,7 @@ final class Neighbours {
         }
     }
 
-    /** All its members are there, or none: so it looks until the stream is back. */
+    /** All members of a peer count as offline while the link to it is down. */
     void reachable(Peer peer, boolean now) {
         peer.reachable(now);
         for (RemoteSession session : peer.members().values()) {
@@ -264,9 +265,8 @@ final class Neighbours {
     }
 
     /**
-     * What its node says that members can take. It may know a member by an earlier revision, if the
-     * registry had to be told of it again; and what is said of one that joined anew meanwhile is a
-     * guess like any other.
+     * Applies a peer's credit update. The join revision is not compared: the peer may know a member
+     * by an older one if its record was rewritten, and credit is only an estimate anyway.
      */
     void room(Peer peer, List<Frame.Room.Free> members, long order) {
         for (Frame.Room.Free free : members) {
@@ -281,7 +281,7 @@ final class Neighbours {
         }
     }
 
-    /** Members that could not be asked for a while are tried again. */
+    /** Resumes the peer's paused members. */
     void resume(Peer peer) {
         for (RemoteSession session : peer.resumable()) {
             boolean was = session.isOnline();
@@ -289,7 +289,7 @@ final class Neighbours {
         }
     }
 
-    /** Members that seem full for so long that what was said of their room may have been lost. */
+    /** Probes members that have had no credit for long, in case a credit update was lost. */
     void probe(Peer peer) {
         peer.members().values().forEach(this::probe);
         peer.lanes().values().forEach(this::probe);

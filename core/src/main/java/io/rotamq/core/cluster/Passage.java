@@ -3,9 +3,9 @@ package io.rotamq.core.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the acknowledgement of one publish waits for at other nodes: each that was asked to take the
- * message has answered, or the message waits in a backlog, or the time is over. Owned by the
- * publisher's shard.
+ * The answers from other nodes that a publish's acknowledgement waits for. It is settled when every
+ * forwarded copy is answered or queued in a backlog, or at the deadline. Owned by the publisher's
+ * shard.
  */
 public final class Passage {
     private final long deadline;
@@ -17,12 +17,12 @@ public final class Passage {
         this.deadline = deadline;
     }
 
-    /** Whether nothing is to be waited for. */
+    /** Whether the acknowledgement may be sent. */
     public boolean isSettled() {
         return over || open == 0;
     }
 
-    /** Whom to tell when it is settled. */
+    /** Sets the action to run when it is settled. */
     public void waits(Runnable whenSettled) {
         waiting = whenSettled;
     }
@@ -36,7 +36,7 @@ public final class Passage {
         settle();
     }
 
-    /** True if it is waited for in vain. */
+    /** Settles it if the deadline has passed; true if that happened now. */
     boolean expires(long now) {
         if (isSettled() || now < deadline) {
             return false;

@@ -16,20 +16,20 @@ final class Passages {
     private @Nullable Passage passage;
 
     /**
-     * @param longest milliseconds that an acknowledgement waits
+     * @param longest the longest that an acknowledgement waits, in milliseconds
      */
     Passages(Meter meter, long longest) {
         this.meter = meter;
         this.longest = longest;
     }
 
-    /** What is sent of this message from now on is waited for. */
+    /** Starts tracking the forwarded copies of a message. */
     void begin(Message message) {
         publishing = message.qos() == 0 ? null : message;
         passage = null;
     }
 
-    /** Null if nothing of it was sent to other nodes. */
+    /** Ends the tracking; null if no copy was forwarded. */
     @Nullable Passage end() {
         Passage ended = passage;
         publishing = null;
@@ -40,7 +40,7 @@ final class Passages {
         return ended;
     }
 
-    @SuppressWarnings("ReferenceEquality") // this very publish, not what waited before it
+    @SuppressWarnings("ReferenceEquality") // only the current publish, not a queued message
     void departs(Departure departure, long now) {
         if (departure.message != publishing) {
             return;
@@ -54,7 +54,7 @@ final class Passages {
         departure.passage = of;
     }
 
-    /** Lets those go whose time is over. */
+    /** Releases the acknowledgements whose deadline has passed. */
     void tick(long now) {
         for (Passage first = waiting.peek(); first != null; first = waiting.peek()) {
             if (!first.isSettled()) {

@@ -25,8 +25,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another node of the cluster. What the registry says of it changes under the monitor of {@link
- * Index}; flags and members may be read by any thread.
+ * The state of another node of the cluster. State that comes from the registry changes under the
+ * monitor of {@link Index}; any thread may read the flags and members.
  */
 final class Peer implements LogSubject {
     private final String name;
@@ -36,52 +36,52 @@ final class Peer implements LogSubject {
     private final Map<String, RemoteSession> lanes = new ConcurrentHashMap<>();
 
     /**
-     * Answers that the link did not take: the peer's stream may be there before this node's.
-     * Guarded by this.
+     * Answers that the link has not accepted yet: the peer's stream to this node can be up before
+     * this node's stream to the peer. Guarded by this.
      */
     private final Deque<Frame.Answer> owed = new ArrayDeque<>(0);
 
-    /** Groups that it sends messages for lanes of; the link's thread for it only. */
+    /** Groups by the names used in its frames. Confined to the peer's link thread. */
     final Map<String, Group> groups = new HashMap<>(0);
 
-    /** How far its messages for plain subscribers have arrived. */
+    /** The latest messages received from it for plain subscribers. */
     final Identities arrived = new Identities();
 
-    /** Plain filters that are in the routes of this node; the index only. */
+    /** Its plain filters in this node's routes. Guarded by the index. */
     final Set<TopicFilter> routes = new HashSet<>();
 
-    /** Bit of the peer in a route; -1 while it has none. */
+    /** Its bit in a route's set of peers; -1 while it has none. */
     volatile int slot = -1;
 
     /** Whether it has a replicated store that it has not handed over. */
     volatile boolean replicated;
 
-    /** Its latest process, by the registry; the index only. */
+    /** Its latest registered incarnation. Guarded by the index. */
     long process;
 
-    /** The revision at which it registered; the index only. */
+    /** The revision at which it registered. Written by the index. */
     long registered;
 
-    /** The process of it that is being stopped. */
+    /** The incarnation that announced a graceful shutdown. */
     private volatile long leaving;
 
-    /** Rises whenever the stream comes or goes; changed by the index only. */
+    /** Incremented by the index whenever the link stream goes up or down. */
     final AtomicLong stream = new AtomicLong();
 
-    /** Rises with everything that it says of its members; the link's thread for it only. */
+    /** Orders its answers and credit updates. Confined to the peer's link thread. */
     long said;
 
-    /** Its place among all peers by name. */
+    /** Its position among all peers, in the order of their names. */
     long rank;
 
     private volatile @Nullable NodeRecord record;
     private volatile boolean reachable;
     private volatile boolean late;
 
-    /** Of the process that the stream leads to. */
+    /** The incarnation that the link stream is connected to. */
     private volatile long incarnation;
 
-    /** The latest process that a stream led to that all shards could use. */
+    /** The latest incarnation that was reachable from all shards. */
     private volatile long reached;
 
     Peer(String name) {
@@ -92,7 +92,7 @@ final class Peer implements LogSubject {
         return name;
     }
 
-    /** What its present process registered; null if it is not there. */
+    /** Its current registration; null if it is not registered. */
     @Nullable NodeRecord record() {
         return record;
     }
@@ -106,19 +106,19 @@ final class Peer implements LogSubject {
     }
 
     /**
-     * Whether it came when all bits were taken: what is for plain subscribers does not go there.
+     * Whether it is registered but has no route slot, so that its plain subscribers get nothing.
      */
     boolean isBeyond() {
         return record != null && slot < 0;
     }
 
-    /** It is there, and no stream has led to its process yet. */
+    /** Whether it is registered but the link has not reached that process yet. */
     boolean isExpected() {
         NodeRecord there = record;
         return there != null && there.incarnation() != reached;
     }
 
-    /** A process of it is being stopped. */
+    /** Records that one of its processes is shutting down. */
     void leaves(long incarnation) {
         leaving = incarnation;
     }
@@ -128,13 +128,13 @@ final class Peer implements LogSubject {
         return leaving != 0 && leaving == incarnation;
     }
 
-    /** Whether it is there, and to stay. */
+    /** Whether it is registered and neither shutting down nor adopted. */
     boolean isLasting() {
         NodeRecord there = record;
         return there != null && there.incarnation() != leaving && !there.isAdopted();
     }
 
-    /** Whether all shards may send it something. */
+    /** Whether all shards may send to it. */
     boolean isReachable() {
         return reachable;
     }
@@ -154,17 +154,17 @@ final class Peer implements LogSubject {
         incarnation = process;
     }
 
-    /** It did not answer in time. */
+    /** Records an answer time-out. */
     void missed() {
         late = true;
     }
 
-    /** Whether it did not answer in time, and nothing came from it since. */
+    /** Whether it missed an answer time-out and has sent nothing since. */
     boolean isSilent() {
         return late;
     }
 
-    /** Something came from it. */
+    /** Records that a frame was received from it. */
     void heard() {
         if (late) {
             late = false;
@@ -172,8 +172,8 @@ final class Peer implements LogSubject {
     }
 
     /**
-     * Sends an answer, now or with {@link #answerOwed}: without it the peer doubts, and may double
-     * the message.
+     * Sends an answer now, or later with {@link #answerOwed}. A lost answer would leave the message
+     * in doubt, and the peer might deliver it twice.
      */
     void answer(Link link, Frame.Answer answer) {
         if (link.send(name, answer) != Link.Sent.QUEUED) {
@@ -194,17 +194,16 @@ final class Peer implements LogSubject {
         }
     }
 
-    /** Which of its messages are known. */
     Recognition recognition() {
         return recognition;
     }
 
-    /** Its members by {@link #key}; written by the index. */
+    /** Its group members by {@link #key}. Written by the index. */
     Map<String, RemoteSession> members() {
         return members;
     }
 
-    /** Lanes that it keeps, by their groups; written by the shards that own the groups. */
+    /** The key queues that it owns, by group name. Written by the shards that own the groups. */
     Map<String, RemoteSession> lanes() {
         return lanes;
     }
@@ -217,14 +216,14 @@ final class Peer implements LogSubject {
         paused.add(session);
     }
 
-    /** Those that may be tried again; none while it is silent. */
+    /** Removes and returns its paused members; none while it is silent or unreachable. */
     List<RemoteSession> resumable() {
         if (paused.isEmpty() || late || !reachable) {
             return List.of();
         }
         List<RemoteSession> all = new ArrayList<>(paused);
         all.forEach(paused::remove);
-        // In the same order wherever and whenever this is run.
+        // A deterministic order keeps simulations reproducible.
         all.sort(
                 Comparator.comparingLong(RemoteSession::joined)
                         .thenComparing(RemoteSession::clientId));

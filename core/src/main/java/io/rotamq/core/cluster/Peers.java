@@ -15,13 +15,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other nodes: their bits in routes and their places in the order of names, in which members of
- * all groups stand. Changed under the monitor of {@link Index}; looked up by any thread.
+ * All known peers, with their route slots and their ranks. Ranks follow the order of node names,
+ * and order the remote members of every group. Changed under the monitor of {@link Index}; any
+ * thread may look peers up.
  */
 final class Peers {
     static final int SLOTS = 64;
 
-    /** A place is the rank, the revision of joining, and a number among those of one revision. */
+    /** A member's position packs its node's rank, its join revision and a tie-breaker. */
     private static final int REVISION_BITS = 40;
 
     private static final int SAME_BITS = 10;
@@ -33,7 +34,7 @@ final class Peers {
     private final NavigableMap<String, Peer> ranked = new TreeMap<>();
     private int latestSlot = -1;
 
-    /** Known by name, whether it is there or not. */
+    /** Returns the peer of that name, creating it if needed, registered or not. */
     Peer get(String name) {
         return byName.computeIfAbsent(name, Peer::new);
     }
@@ -50,7 +51,7 @@ final class Peers {
         return Collections.unmodifiableCollection(byName.values());
     }
 
-    /** Gives a node that has come its bit; the one used longest ago. -1 if there is none. */
+    /** Assigns the next free route slot in rotation, to delay reuse; -1 if all are taken. */
     int takeSlot(Peer peer) {
         for (int i = 1; i <= SLOTS; i++) {
             int slot = (latestSlot + i) % SLOTS;
@@ -70,8 +71,8 @@ final class Peers {
     }
 
     /**
-     * Gives a node that has come its place between its neighbours; false if there is no room
-     * between them, so that all have to get {@linkplain #spread new ones}.
+     * Ranks a new peer between its neighbours by name. False if there is no gap, in which case the
+     * caller must {@link #spread} the ranks.
      */
     boolean rank(Peer peer) {
         Map.Entry<String, Peer> before = ranked.lowerEntry(peer.name());
@@ -83,7 +84,7 @@ final class Peers {
         return peer.rank > low;
     }
 
-    /** Spreads all over the room that there is. */
+    /** Reassigns all ranks at equal distances. */
     void spread() {
         long step = RANKS / (ranked.size() + 1);
         long rank = 0;
@@ -101,7 +102,7 @@ final class Peers {
         return ranked.values();
     }
 
-    /** Where a member of the node stands that joined at this revision. */
+    /** The position in its group of a peer's member that joined at this revision. */
     static long place(Peer peer, long joined) {
         long revision = joined & (1L << REVISION_BITS) - 1;
         return Roster.ELSEWHERE | peer.rank << RANK_SHIFT | revision << SAME_BITS;

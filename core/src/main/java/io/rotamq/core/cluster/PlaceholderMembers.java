@@ -81,7 +81,7 @@ final class PlaceholderMembers {
         placeholders.values().forEach(placeholder -> placeholder.deadline = NOT_STARTED);
     }
 
-    /** Removes those that have expired or been replaced by a real member: first the record. */
+    /** Removes placeholders that have expired or been replaced, deleting their records first. */
     void expire(long now, Map<String, Entry> records) {
         Map<Group, Set<String>> clients = new HashMap<>();
         for (Placeholder placeholder : List.copyOf(placeholders.values())) {

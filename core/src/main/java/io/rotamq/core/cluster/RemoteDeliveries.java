@@ -87,7 +87,7 @@ final class RemoteDeliveries {
         this.timeout = settings.answerTimeout();
     }
 
-    /** How many are not answered. */
+    /** The number of unanswered deliveries. */
     int open() {
         return queues.values().stream()
                         .mapToInt(
@@ -134,7 +134,7 @@ final class RemoteDeliveries {
             delivery.after = convoys.joins(member.group(), delivery.id);
         }
         passages.departs(delivery, delivery.sentAt);
-        // A publish that is being received is stored behind that note or not at all.
+        // The current publish's own batch commits after this record, so it need not wait.
         delivery.uncommitted = journalQos2(delivery) && (replicated || delivery.passage == null);
         if (archive == null || (isReady(delivery) && queue.gated.isEmpty())) {
             transmit(queue, delivery);
@@ -173,7 +173,7 @@ final class RemoteDeliveries {
                 || resolving.stream().anyMatch(each -> each.peer.equals(peer));
     }
 
-    /** The process that a delivery was sent to is gone. */
+    /** Handles a delivery whose target process is gone. */
     private void lost(ToMember delivery) {
         ForwardKey forward = delivery.forward;
         if (forward == null) {
@@ -271,7 +271,7 @@ final class RemoteDeliveries {
         return open(group).anyMatch(ToMember::isOfLanes);
     }
 
-    /** Whether something of the group may still come back. */
+    /** Whether a message of the group is in flight and may still be returned. */
     boolean isUnderWay(Group group) {
         return open(group).findAny().isPresent();
     }
@@ -341,7 +341,7 @@ final class RemoteDeliveries {
         }
     }
 
-    /** Nothing that was sent arrives any more, and no answer either. */
+    /** Handles a broken link: no frame or answer that was in flight will arrive. */
     void down(Peer peer) {
         PeerQueue queue = queue(peer);
         queue.up = false;
@@ -350,7 +350,7 @@ final class RemoteDeliveries {
         all.forEach(delivery -> unanswered(queue, delivery));
     }
 
-    /** There is a stream to a process of the peer. */
+    /** Handles a new link stream: resends to the same process, and gives up on an earlier one. */
     void up(Peer peer, long incarnation) {
         down(peer);
         PeerQueue queue = queue(peer);
@@ -365,7 +365,7 @@ final class RemoteDeliveries {
         }
     }
 
-    /** The peer is not there any more. */
+    /** Handles a peer that has lost its registration. */
     void dead(Peer peer) {
         down(peer);
         PeerQueue queue = queue(peer);

@@ -16,32 +16,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a member on another node, seen from this one: whether it is there, and how much it
- * can take. That is a guess, set right by every answer. All shards claim from the window; what
- * follows from answers and from the registry is done under the monitor, which is never held while
- * something else is waited for.
+ * The local proxy of a group member on another node: whether it is online, and how much credit it
+ * has. The credit is an estimate that every answer corrects. All shards claim from the window.
+ * Answers and registry changes are applied under the monitor, and nothing blocks while it is held.
  *
- * <p>The epoch of the window is the view that {@link Frame.Directed} speaks of. When the member
- * turns out to be full or gone the epoch rises; in a group that has an order, nothing is given out
- * until all that was claimed under the old one has been answered ({@link Group#awaitReturns}).
+ * <p>Each {@link Frame.Directed} carries the window's epoch, which increases when the member turns
+ * out to be full or offline. An ordered group then dispatches nothing until every message of the
+ * old epoch is answered ({@link Group#awaitReturns}).
  */
 final class RemoteSession implements Recipient {
-    /** How often it is found full before it is tried all the same. */
+    /** After this many checks without credit, the member is sent a message anyway. */
     private static final int PROBES = 5;
 
-    /** What follows from an answer. */
+    /** What the caller must do after a change of the window. */
     enum Effect {
         NOTHING,
-        /** It can take something, which it could not before. */
+        /** The member has credit again: dispatch to it. */
         ROOM,
-        /** All that was under way when it was lost has come back. */
+        /** Every message of an old epoch is answered: resume the group. */
         RETURNED
     }
 
-    /** What lanes have for a client identifier, which no client has. */
+    /** The client identifier of a proxy for remote key queues. No real client has it. */
     static final String LANES = "";
 
-    /** Messages for lanes on another node that may be unanswered. */
+    /** The limit on unanswered messages for key queues on another node. */
     static final int LANE_WINDOW = 1_000;
 
     private static final MemberRecord OF_LANES =
@@ -55,33 +54,31 @@ final class RemoteSession implements Recipient {
     private final Window window = new Window();
     private volatile MemberRecord record;
 
-    /** Its node says that it is not there, whatever the registry says. */
+    /** Whether its node reported it offline, which overrides the registry record. */
     private volatile boolean gone;
 
-    /** It is not asked for a while: its node does not answer, or cannot take anything. */
+    /** Whether sending is paused, because its node does not answer or cannot accept messages. */
     private volatile boolean paused;
 
-    /** It is a member no more. */
+    /** Whether it has left the group. */
     private volatile boolean left;
 
     private boolean open;
 
-    /** Credit given to the window in this epoch, and how much of it was claimed and answered. */
+    /** Credit granted to the window in this epoch, and how much of it was claimed and answered. */
     private long granted;
 
     private long answered;
 
-    /**
-     * The latest word of how much it can take, and the place of that word in what its node said.
-     */
+    /** The latest reported credit, and the sequence number of that report. */
     private int told;
 
     private long toldAt;
 
-    /** How often it was found full with nothing under way. */
+    /** Consecutive checks that found no credit and nothing in flight. */
     private int probes;
 
-    /** Claims of earlier epochs that are still to come back, where a group waits for that. */
+    /** Unanswered claims by earlier epoch, for ordered groups that wait for them. */
     private final Map<Long, Long> fences = new HashMap<>(0);
 
     private @Nullable Member member;
@@ -97,8 +94,8 @@ final class RemoteSession implements Recipient {
     }
 
     /**
-     * The lanes of a group that another node keeps: they take messages as a member does, and say
-     * likewise for how many there is room.
+     * A proxy for the key queues of a group that another node owns. They accept messages and grant
+     * credit as a member does.
      */
     static RemoteSession ofLanes(Peer keeper, Group group) {
         RemoteSession lanes = new RemoteSession(keeper, LANES, 0, OF_LANES);
@@ -111,15 +108,17 @@ final class RemoteSession implements Recipient {
         return clientId.isEmpty();
     }
 
-    /** What arrived before that waited in the lanes while this node kept them. */
+    /**
+     * Messages that arrived before this number were in the key queues while this node owned them.
+     */
     void keptUntil(long arrival) {
         keptUntil = arrival;
     }
 
     /**
-     * Where a message goes in the lanes.
+     * The message's {@linkplain Frame.Lane#seniority priority} in the owner's key queue.
      *
-     * @param hold of the delivery that did not finish, if there was one
+     * @param hold the key lock of its unfinished delivery, if it had one
      */
     long seniority(Message message, @Nullable Hold hold) {
         return hold != null
@@ -128,7 +127,7 @@ final class RemoteSession implements Recipient {
                         keptUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
     }
 
-    /** Before others see it. */
+    /** Sets the member, before other threads can see this session. */
     void member(Member made) {
         member = made;
     }
@@ -145,7 +144,7 @@ final class RemoteSession implements Recipient {
         return peer;
     }
 
-    /** Revision at which it became a member. */
+    /** The revision at which it became a member. */
     long joined() {
         return joined;
     }
@@ -198,7 +197,7 @@ final class RemoteSession implements Recipient {
         return isOnline() ? new Attachment(peer.name(), now.window(), now.largest()) : null;
     }
 
-    /** Whether its node would keep something for it. */
+    /** Whether its node would queue messages for it while it is offline. */
     @Override
     public boolean isPersistent() {
         return record.outlives() && peer.isReachable() && !gone && !paused;
@@ -214,14 +213,14 @@ final class RemoteSession implements Recipient {
         return record.fits(message.publish(), grant.qosOf(message));
     }
 
-    /** The registry says something new of it; the group has to be refreshed then. */
+    /** Applies a changed registry record. The caller must refresh the group. */
     synchronized void update(MemberRecord next) {
         record = next;
         gone = false;
         reconsider();
     }
 
-    /** Its node can be reached, or cannot; the group has to be refreshed then. */
+    /** Opens or closes the window to match {@link #isOnline}. The caller must refresh the group. */
     synchronized void reconsider() {
         boolean there = isOnline();
         if (there && !open) {
@@ -231,7 +230,7 @@ final class RemoteSession implements Recipient {
         }
     }
 
-    /** It is a member no more: what is under way may still come back. */
+    /** Marks it as having left the group. Messages in flight may still be returned. */
     synchronized void leave() {
         left = true;
         if (open) {
@@ -258,7 +257,9 @@ final class RemoteSession implements Recipient {
         window.close();
     }
 
-    /** Before others are chosen. */
+    /**
+     * Pauses an ordered group until this epoch's messages are answered, so that none is overtaken.
+     */
     private void fence() {
         long underWay = granted - window.suspend() - answered;
         if (underWay > 0 && member().group().hasSuccession()) {
@@ -268,10 +269,10 @@ final class RemoteSession implements Recipient {
     }
 
     /**
-     * A message that a credit was claimed for was accepted.
+     * Handles the acceptance of a message that holds a credit.
      *
-     * @param order of the answer in all that its node said: shards look at answers when they come
-     *     to it, and what was said later may be known by then
+     * @param order the answer's sequence number. Shards process answers independently, so a later
+     *     report may already have been applied.
      */
     synchronized Effect accepted(long view, int free, long order) {
         if (!isCurrent(view)) {
@@ -289,7 +290,7 @@ final class RemoteSession implements Recipient {
         }
     }
 
-    /** The node says how much it can take. */
+    /** Applies a credit update from its node. */
     synchronized Effect room(int free, long order) {
         gone = false;
         paused = false;
@@ -304,7 +305,7 @@ final class RemoteSession implements Recipient {
         return Effect.NOTHING;
     }
 
-    /** So much is free there as was told, what is under way not counted. */
+    /** Sets the window's free credit to the reported credit minus the messages in flight. */
     private Effect level() {
         probes = 0;
         boolean none = window.free() == 0;
@@ -313,10 +314,10 @@ final class RemoteSession implements Recipient {
         return none && more > 0 ? Effect.ROOM : Effect.NOTHING;
     }
 
-    /** It turned out to be full, unless it was told later that it has room. */
+    /** Handles a refusal: the member is full, unless a later report gave it credit. */
     synchronized Effect refused(long view, long order) {
         if (!isCurrent(view)) {
-            // Nothing can be kept for it now, either: it is asked again, but not at once.
+            // Its node cannot queue for it either, so it is tried again only after a pause.
             pause(view);
             return Effect.NOTHING;
         }
@@ -326,7 +327,7 @@ final class RemoteSession implements Recipient {
         return told > 0 ? Effect.ROOM : Effect.NOTHING;
     }
 
-    /** It cannot be asked now, and nobody will say when it can. */
+    /** Stops sending until {@link #resume}, for a failure that no credit update will follow. */
     synchronized void pause(long view) {
         boolean news = view == window.epoch();
         if (isCurrent(view)) {
@@ -339,7 +340,7 @@ final class RemoteSession implements Recipient {
         }
     }
 
-    /** It turned out not to be there; true if that is news, and nothing later was heard of it. */
+    /** Marks it offline; true if that is a change and no later report contradicts it. */
     synchronized boolean lost(long view, long order) {
         if (view != window.epoch() || gone) {
             return false;
@@ -369,8 +370,8 @@ final class RemoteSession implements Recipient {
     }
 
     /**
-     * Asked from time to time: it is tried if all the time it was full, with nothing under way, or
-     * paused, for its node had nothing to say, or gone while the registry says that it is there.
+     * Called periodically. Allows one trial message after several checks in which the member was
+     * full with nothing in flight, paused, or reported offline although the registry says online.
      */
     synchronized Effect probe() {
         boolean idle =
@@ -394,7 +395,7 @@ final class RemoteSession implements Recipient {
         return Effect.ROOM;
     }
 
-    /** A message that a credit was claimed for does not go there, or is known to come back. */
+    /** Releases the credit of a message that was not sent, or that is returned to the group. */
     synchronized Effect returned(long view) {
         if (!isCurrent(view)) {
             return passed(view);

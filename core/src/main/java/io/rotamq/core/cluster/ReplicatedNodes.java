@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's dealings with nodes whose stores are replicated, itself included. Such a node always
- * comes back, restarted or adopted, so it is awaited instead of given up. Any thread.
+ * Coordinates adoption and retirement among nodes with replicated stores, including this one. Such
+ * a node always comes back, restarted or adopted, so its peers wait for it. Any thread.
  */
 public final class ReplicatedNodes {
     private final Cluster cluster;
@@ -65,7 +65,7 @@ public final class ReplicatedNodes {
         return peer != null && peer.replicated;
     }
 
-    /** Whether the other nodes can know if this one is replicated. */
+    /** Whether the registry shows this node's replicated store, if it has one. */
     public boolean isAnnounced() {
         return !cluster.settings().replicated() || announcements.isStoreAnnounced();
     }
@@ -79,7 +79,7 @@ public final class ReplicatedNodes {
                 .toList();
     }
 
-    /** By adopted node, the node that runs it. */
+    /** Maps each adopted node to the node that runs it. */
     public Map<String, String> adopters() {
         Map<String, String> adopters = new TreeMap<>();
         for (Peer peer : peers.all()) {
@@ -102,7 +102,7 @@ public final class ReplicatedNodes {
         return peers.all().stream().filter(peer -> peer.replicated || peer.isLive()).toList();
     }
 
-    /** Sets who is told the node and client of a session to fetch; before the node joins. */
+    /** Sets the listener for requests to fetch a session (node, client); before the node joins. */
     public void onFetchRequest(BiConsumer<String, String> listener) {
         fetchRequests = listener;
     }
@@ -125,7 +125,7 @@ public final class ReplicatedNodes {
                 && (!cluster.hasHeard() || recoveringGroups.contains(group));
     }
 
-    /** The last step of a shard's hand-over; true once the process may end. */
+    /** The last step of a shard's handover; true once the process may exit. */
     public boolean retire(int shard, boolean handedOver) {
         if (!cluster.settings().replicated()
                 || (cluster.isLast() && cluster.ports().adopter().isEmpty())) {
@@ -164,7 +164,7 @@ public final class ReplicatedNodes {
             case Signal.RECEIPT_MISSING -> inDoubt.answered(from, signal.number(), false);
             case Signal.RETIRE_REQUEST -> grantRetirement(peers.get(from), signal);
             case Signal.RETIRE_GRANTED -> retirement.granted(from, signal);
-            default -> {} // of a newer version
+            default -> {} // a signal of a newer version
         }
     }
 

@@ -12,63 +12,63 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the lanes of one group are, as far as this node knows, and what has to be done before that
- * is settled. Owned by the shard that owns the group.
+ * This node's view of who owns the key queues of one group, and the progress of a change of owner.
+ * Owned by the shard that owns the group.
  */
 final class Tenure {
     final Group group;
 
-    /** Whether this node keeps the lanes. */
+    /** Whether this node is the owner. */
     boolean keeps;
 
-    /** Whether the group gives nothing out, for where its lanes are is not settled. */
+    /** Whether dispatch is paused until the ownership is settled. */
     boolean closed = true;
 
-    /** The lanes on another node; null if they are here, or it is not known where. */
+    /** The proxy for the remote owner; null if this node is the owner or the owner is unknown. */
     @Nullable RemoteSession there;
 
-    /** Peers that were asked and have not answered yet; empty if nobody is asked just now. */
+    /** Peers that have not answered the current query; empty if no query is running. */
     final Set<Peer> awaited = new LinkedHashSet<>(0);
 
-    /** Tells answers from those to earlier questions. */
+    /** The number of the current query, which identifies stale answers. */
     long round;
 
-    /** When they were asked first, and last. */
+    /** When the query was first sent, and last sent. */
     long begun;
 
     long asked;
 
-    /** What they hold, and what has ended meanwhile, by the identities of the messages. */
+    /** By message identity: the key locks that peers reported, and those released meanwhile. */
     final Map<Long, Message> held = new HashMap<>(0);
 
     final Set<Long> ended = new HashSet<>(0);
 
-    /** By node, how many deliveries it had adopted: in this round, and in the one before. */
+    /** By node, the number of deliveries that have migrated to it: in this round and the last. */
     Map<String, Long> adopted = new HashMap<>(0);
 
     Map<String, Long> adoptedBefore = Map.of();
 
-    /** What others are asked about: deliveries of theirs that held keys here at that time. */
+    /** The remote key locks that the current query verifies. */
     List<Hold> inQuestion = List.of();
 
-    /** When others are asked again whether they told of everything. */
+    /** When the remote key locks are verified next. */
     long nextQuestion;
 
-    /** Peers that were told that there is no room. */
+    /** Peers that were refused credit and need an update. */
     final Set<Peer> full = new LinkedHashSet<>(0);
 
-    /** The peer that asked this node for the lanes and has no answer yet. */
+    /** The new owner whose query this node has not answered yet. */
     @Nullable Peer asker;
 
     long askersRound;
 
     /**
-     * What arrived before that has been in lanes, and has to be with the asker before it gets its
-     * answer. What came from other keepers has arrivals below zero.
+     * Messages that arrived before this number were in this node's key queues, and must reach the
+     * new owner before its query is answered. Messages from earlier owners have negative numbers.
      */
     long keptUntil;
 
-    /** Whether an answer is being made. */
+    /** Whether the barrier that precedes the answer is running. */
     boolean answering;
 
     Tenure(Group group) {
@@ -79,7 +79,7 @@ final class Tenure {
         return !awaited.isEmpty();
     }
 
-    /** A delivery is over, though an answer that is under way may still name it. */
+    /** Records an ended delivery, which an answer in flight may still report as locked. */
     void ends(long identity) {
         if (isAsking()) {
             ended.add(identity);

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Messages for the plain subscribers of other nodes, one for each node: one shard sends what was
- * published to it. At QoS 1 and 2 they are held until they are answered, and sent again when the
- * stream to the same process comes back; for so many bytes and so long. Owned by the shard.
+ * Forwards messages to the plain (non-shared) subscribers of other nodes, one copy per node. QoS 1
+ * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
+ * when the link to the same process comes back. Owned by the publisher's shard.
  *
  * <p>Between replicated nodes, copies for persistent subscribers are stored with the publish and
  * resent to whichever process has the peer's store, for as long as it takes.
@@ -46,7 +46,7 @@ final class ToNodes {
     private final ClusterSettings settings;
     private final Map<Peer, Course> courses = new LinkedHashMap<>();
 
-    /** What is on its way to one peer, in order. */
+    /** The unanswered copies for one peer, in order. */
     private static final class Course {
         final Peer peer;
         final Map<Long, ToNode> open = new LinkedHashMap<>();
@@ -54,25 +54,25 @@ final class ToNodes {
         /** Waiting for a commit or for room in {@link #open}; with replication only. */
         final Deque<ToNode> queued = new ArrayDeque<>(0);
 
-        /** The stored copies among both, in order. */
+        /** The stored copies among those in flight and those queued, in order. */
         final SequencedSet<ToNode> stored = new LinkedHashSet<>();
 
         final Deque<Barrier> barriers = new ArrayDeque<>(0);
         final String recordKey;
         long storedBytes;
 
-        /** The process that the stream last led to. */
+        /** The peer's process that the link last connected to. */
         long incarnation;
 
-        /** Of the copies that are only in memory. */
+        /** The size of the copies that are only in memory. */
         long bytes;
 
         boolean up;
 
-        /** Whether some of it has not been sent: what comes later has to stay behind that. */
+        /** Whether the link has not accepted some copy, so that later ones must wait behind it. */
         boolean stalled;
 
-        /** Since when it is not up. */
+        /** When the link went down. */
         long since;
 
         Course(Peer peer) {
@@ -96,12 +96,12 @@ final class ToNodes {
         this.settings = settings;
     }
 
-    /** How many are not answered. */
+    /** The number of unanswered copies. */
     int open() {
         return courses.values().stream().mapToInt(Course::size).sum();
     }
 
-    /** Runs an action behind all earlier copies, or never: the peer repeats its question. */
+    /** Runs an action after all earlier copies, or never: the peer repeats its request. */
     void whenFlushed(Peer peer, Runnable action) {
         Course course = course(peer);
         if (course.stored.isEmpty()) {
@@ -247,7 +247,7 @@ final class ToNodes {
         return departure.sent;
     }
 
-    /** False if nothing like that is on its way. */
+    /** False if the answer is for no copy in flight. */
     boolean answered(Peer peer, Frame.Answer answer) {
         Course course = course(peer);
         ToNode departure = course.open.remove(Ids.key(answer.id()));
@@ -267,7 +267,7 @@ final class ToNodes {
         if (course.up
                 && course.stalled
                 && course.open.values().stream().limit(1).noneMatch(first -> first.sent)) {
-            // All that the stream took is answered: the next tick is not waited for.
+            // Everything that was sent is answered, so continue without waiting for a tick.
             sendAgain(course);
         }
         advance(course);
@@ -308,7 +308,9 @@ final class ToNodes {
         }
     }
 
-    /** An answer may have found no room: the peer knows the message and repeats it. */
+    /**
+     * Resends overdue copies. The answer may have been lost; the peer deduplicates and repeats it.
+     */
     private void askAgain(Course course, long now) {
         for (ToNode departure : course.open.values()) {
             if (!departure.sent
@@ -356,7 +358,7 @@ final class ToNodes {
         lost.forEach(each -> leaves(course, each));
     }
 
-    /** Nothing that was sent arrives any more; publishers do not wait for the peer. */
+    /** Handles a broken link: copies in flight must be resent, and publishers stop waiting. */
     void down(Peer peer) {
         Course course = course(peer);
         if (course.up) {
@@ -370,7 +372,7 @@ final class ToNodes {
         course.barriers.clear();
     }
 
-    /** There is a stream to a process of the peer; another one than before knows nothing. */
+    /** Handles a new link stream. Copies addressed to an earlier process are dropped. */
     void up(Peer peer, long incarnation) {
         down(peer);
         Course course = course(peer);
@@ -389,7 +391,7 @@ final class ToNodes {
         advance(course);
     }
 
-    /** The peer is not there any more. */
+    /** Handles a peer that has lost its registration. */
     void dead(Peer peer) {
         if (hasStored(peer)) {
             down(peer);

@@ -1,9 +1,9 @@
 /**
- * What one node knows of the others and decides with it: who is there, what they subscribe, which
- * member of a group lives where, who owns a session. Facts that change slowly lie in a {@link
- * io.rotamq.core.registry.Registry}; messages go over a {@link io.rotamq.core.link.Link}. Both are
- * ports: the decisions are made here, so that several nodes can run under a simulated registry and
- * a simulated link.
+ * Connects a node to its cluster. {@link io.rotamq.core.cluster.Cluster} and {@link
+ * io.rotamq.core.cluster.Crossing} compose the subpackages (membership, forwarding and key queue
+ * ownership) and feed them registry changes and link frames. Slowly changing metadata is in the
+ * {@link io.rotamq.core.registry.Registry}; messages travel over the {@link
+ * io.rotamq.core.link.Link}. Both are ports, so that a whole cluster can run in a simulation.
  */
 @NullMarked
 package io.rotamq.core.cluster;

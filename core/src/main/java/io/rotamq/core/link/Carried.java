@@ -4,19 +4,19 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Publish;
 
 /**
- * A message on its way between nodes.
+ * A message as it is sent between nodes.
  *
- * @param publish without DUP and packet identifier
- * @param publisher client identifier; empty for a broker
- * @param identity tells messages apart, at whatever node one of them came in
- * @param remaining milliseconds that it may still be delivered; {@link #FOREVER}
+ * @param publish the packet, without DUP flag and packet identifier
+ * @param publisher the publisher's client identifier; empty for the broker's own messages
+ * @param identity the message's cluster-wide id
+ * @param remaining milliseconds until it expires, or {@link #FOREVER}
  */
 public record Carried(Publish publish, String publisher, long identity, long remaining) {
     public static final long FOREVER = -1;
 
     private static final byte[] NOTHING = {};
 
-    /** What says which routing key a message has, and tells it from others. */
+    /** Only what is needed to identify the message and compute its routing key. */
     public static Carried withoutPayload(Message message, long now) {
         Carried whole = of(message, now);
         Publish publish = whole.publish();
@@ -33,7 +33,7 @@ public record Carried(Publish publish, String publisher, long identity, long rem
         return new Carried(empty, whole.publisher(), whole.identity(), whole.remaining());
     }
 
-    /** A message on its way from here. */
+    /** Prepares a local message for sending. */
     public static Carried of(Message message, long now) {
         Publish publish = message.publish();
         Publish bare =

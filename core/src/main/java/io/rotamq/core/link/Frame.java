@@ -7,33 +7,31 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 
 /**
- * What nodes say to each other. A request that is answered carries an identifier, given by its
- * sender and never used again by that process: a receiver that sees it twice answers as before and
- * does nothing.
+ * The messages of the protocol between nodes. A request carries an id that its sender's process
+ * never reuses. A receiver that sees an id twice repeats its answer and does nothing else.
  */
 public sealed interface Frame {
-    /** Of requests that nobody answers. */
+    /** The id of a request that gets no answer. */
     long UNANSWERED = 0;
 
     /**
-     * A message for the plain subscribers of the receiver, once however many they are. Answered
-     * unless it is QoS 0.
+     * A message for all plain (non-shared) subscribers of the receiver. Answered unless it is QoS
+     * 0.
      */
     record Plain(long id, Carried message) implements Frame {}
 
     /**
-     * A message that the sender chose a member of a group for; the receiver selects nobody else.
+     * A message for the group member that the sender chose. The receiver tries no other member.
      *
      * @param group as {@code $share/name/filter}
-     * @param member client identifier
-     * @param joined revision at which the member joined, so that a later one of that name is told
-     *     from it
-     * @param view how often the sender has learnt that this member can take nothing: what was sent
-     *     before it learnt of the latest time is refused too, so that nothing overtakes what is
-     *     coming back
-     * @param held whether the sender wants to hear when the delivery is {@linkplain Over over}
-     * @param stored whether the sender has it on its disk: the receiver may know no member for whom
-     *     that is needed
+     * @param member the member's client identifier
+     * @param joined the revision at which the member joined, to distinguish it from a later one
+     *     with the same client identifier
+     * @param view the epoch of the sender's window for the member. After one refusal the receiver
+     *     refuses the rest of that epoch, so that no message overtakes a refused one.
+     * @param held whether the message's key is locked until the receiver sends {@link Over}
+     * @param stored whether the sender has the message on disk, so that the receiver must store it
+     *     even if it knows no persistent member
      */
     record Directed(
             long id,
@@ -46,106 +44,107 @@ public sealed interface Frame {
             Carried message)
             implements Frame {}
 
-    /** What a receiver made of a request. */
+    /** The result of a request. */
     enum Verdict {
-        /** The receiver is responsible now, also for storing what must be. */
+        /** The receiver is now responsible for the message, including its storage. */
         ACCEPTED,
-        /** There is no such member, or it is away: somebody else should have it. */
+        /** The member is unknown or offline: the sender should choose another. */
         GONE,
-        /** The member cannot take it now. */
+        /** The member has no credit. */
         BUSY,
-        /** The member's client does not take packets of this size. */
+        /** The message exceeds the client's Maximum Packet Size. */
         TOO_LARGE,
-        /** It could not be stored: the disk is nearly full, or failed. */
+        /** The message could not be stored: the disk is nearly full or has failed. */
         UNSTORABLE,
-        /** The receiver does not do this: it does not own the lanes, or the session. */
+        /** The receiver does not own the key queues or the session. */
         NOT_OWNER
     }
 
     /**
      * Answers a request.
      *
-     * @param free how much the member asked for can take now; 0 if that makes no sense
+     * @param free the member's free credit; 0 where that does not apply
      */
     record Answer(long id, Verdict verdict, int free) implements Frame {}
 
     /**
-     * A delivery that held a routing key is over, whatever became of it: said to the node that
-     * keeps the lanes of the group.
+     * Tells the owner of a group's key queues that a delivery has ended, with any outcome, and that
+     * its key is unlocked.
      *
-     * @param message its identity
+     * @param message the message's identity
      */
     record Over(String group, long message) implements Frame {}
 
-    /** Members of the sender can take so much now: for those who were told otherwise. */
+    /** A credit update for members of the sender whose credit the receiver underestimates. */
     record Room(List<Free> members) implements Frame {
-        /** What one member can take now. */
+        /** The free credit of one member. */
         public record Free(String group, String member, long joined, int free) {}
     }
 
     /**
-     * A message for the lanes of a group that the receiver keeps, or for its backlog from a node
-     * that stops; answered.
+     * A message for the key queues that the receiver owns, or for its backlog from a node that is
+     * shutting down. Answered.
      *
-     * @param after the one before it, if that is not answered yet: when that was refused, so is
-     *     this; else 0
-     * @param seniority the greater, the earlier in its lane: {@link #NEW}, {@link #RETURNED}, or
-     *     between these for what waited at an earlier keeper
+     * @param after the id of the previous message if that is unanswered, otherwise 0. If that
+     *     message was refused, so is this one.
+     * @param seniority higher values go earlier in the key's queue: {@link #NEW}, {@link
+     *     #RETURNED}, or a value between them for a message that was queued at a previous owner
      * @param stored as in {@link Directed}
      */
     record Lane(long id, String group, long after, long seniority, boolean stored, Carried message)
             implements Frame {
-        /** It has been in no lane yet. */
+        /** The message has not been in a key queue yet. */
         public static final long NEW = 0;
 
-        /** It was given out already, and that delivery is over by this. */
+        /** The message was dispatched before; this frame ends that delivery. */
         public static final long RETURNED = 1L << 61;
     }
 
     /**
-     * The sender keeps the lanes of a group from now on, or wants to know whether it was told of
-     * all that is over. Answered with {@link LanesHeld} as soon as the receiver has given up what
-     * it had of them; not at all while it takes another node for their keeper.
+     * Queries the receiver's key locks, because the sender has become the owner of a group's key
+     * queues or is verifying its locks. Answered with {@link LanesHeld} once the receiver has
+     * handed over its queued messages, and never while it considers another node the owner.
      */
     record LanesWanted(String group, long round) implements Frame {}
 
     /**
-     * Deliveries of the sender that hold routing keys: their messages without payload. In pieces.
+     * Reports the sender's key locks, as messages without payload. May span several frames.
      *
-     * @param adopted how many such deliveries have come to the sender from other nodes so far
+     * @param adopted how many deliveries with a key lock have migrated to the sender so far
      */
     record LanesHeld(String group, long round, long adopted, List<Carried> held, boolean last)
             implements Frame {}
 
-    /** The sender is being stopped: it keeps no lanes any more. */
+    /** The sender is shutting down and no longer owns key queues. */
     record Leaving(long incarnation) implements Frame {}
 
     /**
-     * The session of a client is wanted: its sender owns it now. Answered with {@link Session}.
+     * Requests a client's session, which the sender now owns. Answered with {@link Session}.
      *
-     * @param will seal of the will that the sender took out of the registry with that; 0 for none
+     * @param will the seal (fingerprint) of the will that the sender removed from the registry; 0
+     *     for none
      */
     record Take(long id, String clientId, long epoch, boolean discard, long will)
             implements Frame {}
 
     /**
-     * The question, or its answer, may have been lost with a stream. Of a kind of its own, because
-     * a version that knows no repeats would take it for another question.
+     * Repeats a {@link Take} that, or whose answer, may have been lost. It is a separate frame type
+     * because an older release would treat a repeated {@code Take} as a new request.
      */
     record Reminder(Take take) implements Frame {}
 
     /**
-     * The sender has a session that the receiver owns and has not asked for. Repeated until {@link
-     * Moved} says that nobody waits for it.
+     * The sender has a session that the receiver owns but has not requested. Repeated until {@link
+     * Moved} reports that nothing waits for it.
      */
     record Unclaimed(long id, String clientId) implements Frame {}
 
     /**
-     * A session that moves, as records of a store: kinds, keys and values in turn. In pieces.
+     * A migrating session, as store records (kind, key and value). May span several frames.
      *
-     * @param id of the {@link Take} that it answers
-     * @param willDue whether the will that was named there is to be published
-     * @param items none if there is no session; else repeated until {@link Moved} comes
+     * @param id the id of the {@link Take} that it answers
+     * @param willDue whether the will named in the request must be published
+     * @param items empty if there is no session; otherwise resent until {@link Moved} arrives
      */
     record Session(long id, boolean willDue, List<Luggage.Item> items, boolean last)
             implements Frame {
@@ -153,35 +152,37 @@ public sealed interface Frame {
             return new Session(id, willDue, List.of(), true);
         }
 
-        /** Answers a {@link Reminder}: the question has come, and will be answered. */
+        /** Answers a {@link Reminder}: the request has arrived and will be answered. */
         public static Session later(long id, boolean willDue) {
             return new Session(id, willDue, List.of(), false);
         }
     }
 
     /**
-     * A session that its owner hands over because it is shutting down, or what came for it after it
-     * was packed. In pieces; answered with {@link Moved}, from which on the receiver owns it.
+     * A session handed over by an owner that is shutting down, or messages that arrived for it
+     * after its snapshot. May span several frames. Answered with {@link Moved}, after which the
+     * receiver owns the session.
      */
     record Handover(long id, String clientId, List<Luggage.Item> items, boolean last)
             implements Frame {}
 
     /**
-     * Ends a {@link Take} or a {@link Handover}: {@link Verdict#ACCEPTED} if the session goes on at
-     * the sender, so that nothing of it need stay at the receiver; {@link Verdict#NOT_OWNER} if
-     * nothing of it was taken; {@link Verdict#GONE} if nobody knows.
+     * Ends a {@link Take} or a {@link Handover}. The verdict is {@link Verdict#ACCEPTED} if the
+     * session continues at the sender, so that the receiver can delete its copy; {@link
+     * Verdict#NOT_OWNER} if the sender took none of it; {@link Verdict#GONE} if the outcome is
+     * unknown.
      *
-     * @param revision of the registry from which on the session's subscriptions are known at the
+     * @param revision the registry revision from which the session's subscriptions route to the
      *     sender
      */
     record Moved(long id, Verdict verdict, long revision) implements Frame {
-        /** For a revision: the registry has not answered in time. */
+        /** In place of a revision: the registry did not answer in time. */
         public static final long UNANNOUNCED = -1;
     }
 
     /**
-     * Asks for {@link Flushed} behind all messages for plain subscribers that the receiver routed
-     * before it knew that revision of the registry. Repeated until then.
+     * Requests a {@link Flushed} after all plain messages that the receiver routed before it
+     * applied that registry revision. Repeated until it is answered.
      */
     record Flush(long id, long revision) implements Frame {}
 
@@ -189,12 +190,12 @@ public sealed interface Frame {
     record Flushed(long id) implements Frame {}
 
     /**
-     * The last message of a topic, or with an empty payload that there is none.
+     * A topic's retained message; an empty payload deletes it.
      *
-     * @param version newest wins; orders changes of a topic alike on all nodes
+     * @param version orders a topic's changes identically on all nodes; the newest wins
      */
     record Retained(long id, Carried message, Version version) implements Frame {
-        /** Nobody answers it: versions make repeats harmless, and digests repair losses. */
+        /** It gets no answer: versions make duplicates harmless, and digests repair losses. */
         private static final long UNANSWERED = 0;
 
         public static Retained of(Message message, Version version, long now) {
@@ -218,15 +219,16 @@ public sealed interface Frame {
     }
 
     /**
-     * What the sender knows of retained messages, removals included: the receiver sends what is
-     * newer here, and asks for what is older. In pieces, in no order.
+     * The versions of the sender's retained messages, including deletions. The receiver sends the
+     * topics for which it has a newer version, and requests those for which it has an older one.
+     * May span several frames, in no order.
      */
     record RetainedDigest(List<Known> topics, boolean last) implements Frame {
         /** The version of one topic. */
         public record Known(String topic, Version version) {}
     }
 
-    /** Topics whose last message the sender wants. */
+    /** Requests the retained messages of these topics. */
     record RetainedWanted(List<String> topics) implements Frame {}
 
     /** A message on one of the {@link Channels}. */

@@ -4,10 +4,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 
 /**
- * What tells messages apart in a cluster, and the latest of each series. Every shard of every
- * process counts two series, each from a place of its own among 2^57: one for QoS 0 and one for the
- * rest, since the link keeps the order within these but not between them. So one number says which
- * messages of a series a node has had. Written by one thread at a time, read by any.
+ * Generates cluster-wide message ids, and tracks the latest id of each series. Every shard of every
+ * process has two series, each starting at its own offset in a range of 2^57: one for QoS 0 and one
+ * for QoS 1 and 2, because the link keeps order within each but not between them. One number per
+ * series therefore shows which messages a node has received. Written by one thread at a time; any
+ * thread may read.
  */
 public final class Identities {
     private static final int SERIES_SHIFT = 57;
@@ -26,14 +27,14 @@ public final class Identities {
         return own;
     }
 
-    /** The identity of the next message that is published to that shard; never 0. */
+    /** The id of the next message published on that shard; never 0. */
     public long next(int shard, int qos) {
         long identity = latest.getPlain(2 * shard + Math.min(qos, 1)) + 1;
         note(identity);
         return identity;
     }
 
-    /** It is the latest of its series. */
+    /** Records an id as the latest of its series. */
     public void note(long identity) {
         latest.setRelease((int) (identity >>> SERIES_SHIFT), identity);
     }

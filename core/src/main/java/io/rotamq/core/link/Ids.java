@@ -1,14 +1,13 @@
 package io.rotamq.core.link;
 
 /**
- * Identifiers of what one shard asks of peers: the process in the upper bits, so that those of a
- * later one are told from them, a count, and the shard that waits for the answer in the lower bits.
- * Owned by the shard.
+ * Generates the ids of one shard's requests to peers. From the high bits down, an id holds the
+ * process's incarnation, a counter, and the shard that waits for the answer. Owned by the shard.
  */
 public final class Ids {
     public static final int SHARDS = 64;
 
-    /** Messages for one peer that one shard may have unanswered. */
+    /** The limit on one shard's unanswered messages to one peer. */
     public static final int MOST_OPEN = 1 << 13;
 
     private static final int SHARD_BITS = 6;
@@ -28,7 +27,7 @@ public final class Ids {
         return id;
     }
 
-    /** The shard that gave it. */
+    /** The shard that generated the id. */
     public static int shard(long id) {
         return (int) (id & SHARDS - 1);
     }
@@ -42,7 +41,7 @@ public final class Ids {
         return (id & (1L << PROCESS_SHIFT) - 1) >>> SHARD_BITS;
     }
 
-    /** Tells processes of one node apart, as far as they follow each other. */
+    /** The low bits of the incarnation, enough to distinguish consecutive processes of a node. */
     public static int process(long id) {
         return (int) (id >>> PROCESS_SHIFT);
     }

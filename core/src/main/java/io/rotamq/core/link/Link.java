@@ -1,64 +1,64 @@
 package io.rotamq.core.link;
 
 /**
- * Carries frames between this node and its peers: in order for each peer and sending thread, in
- * batches, within bounds. It promises no more: when a stream breaks, what was on it may have
- * arrived or not, and {@link Listener#down} is told. Whoever needs an answer waits for one and
- * repeats itself.
+ * Carries frames between this node and its peers, in batches and with bounded queues. Order is kept
+ * per peer and sending thread. Delivery is not guaranteed: when a stream breaks, its frames may or
+ * may not have arrived, and {@link Listener#down} is called. Senders that need an answer must
+ * retry.
  *
- * <p>There are two streams between two nodes, one with the frames of each; {@link Listener#up} and
- * {@link Listener#down} speak of this node's own. So a frame of a peer may be received while there
- * is no stream to it. A peer takes a stream only from a process that its own {@link #connect} has
- * named: {@code up} says that this is so.
+ * <p>Two nodes have two streams, one in each direction. {@link Listener#up} and {@link
+ * Listener#down} refer to the outgoing one, so a frame can arrive from a peer that is down. A node
+ * accepts a stream only from a process named in its own {@link #connect}, so {@code up} also means
+ * that the peer knows this process.
  */
 public interface Link {
-    /** What became of a frame. */
+    /** The result of {@link #send}. */
     enum Sent {
-        /** It will go, unless the stream breaks. */
+        /** The frame will be sent, unless the stream breaks. */
         QUEUED,
-        /** So much waits for this peer that no more is taken. */
+        /** The queue for this peer is full. */
         FULL,
-        /** There is no stream to this peer just now, or its breaker is open. */
+        /** There is no stream to this peer, or its circuit breaker is open. */
         DOWN
     }
 
-    /** Hears of one peer's frames and streams on one thread at a time; must not wait. */
+    /** Called on one thread at a time for each peer; must not block. */
     interface Listener {
         void received(String node, Frame frame);
 
         /**
-         * There is a stream to the peer now.
+         * The stream to the peer is up.
          *
-         * @param incarnation tells its processes apart: what was sent to another one is lost
+         * @param incarnation identifies the peer's process; frames sent to another process are lost
          */
         void up(String node, long incarnation);
 
         /**
-         * The stream is gone. What was sent on it has arrived, or arrives very soon, or never does;
-         * nothing of it arrives after the next {@link #up} of this peer.
+         * The stream is down. Its frames may still arrive shortly, but never after the peer's next
+         * {@link #up}.
          */
         void down(String node, String reason);
     }
 
-    /** Whom to tell; before anything else. */
+    /** Sets the listener. Called before any other method. */
     void listen(Listener listener);
 
     /**
-     * A peer that there should be a stream to from now on.
+     * Opens a stream to a peer, and reopens it whenever it breaks.
      *
-     * @param address where it listens, as {@code host:port}
+     * @param address where the peer listens, as {@code host:port}
      */
     void connect(String node, long incarnation, String address);
 
-    /** No stream to this peer any more. */
+    /** Closes the stream to a peer and stops reconnecting. */
     void disconnect(String node);
 
-    /** Sends a frame; any thread, never waits. */
+    /** Sends a frame. Any thread; never blocks. */
     Sent send(String node, Frame frame);
 
     /**
-     * Milliseconds since anything came on a stream of the peer, if only a sign of life, which it
-     * gives however busy its shards are; {@link Long#MAX_VALUE} if that is not known. Any thread.
+     * Milliseconds since anything was received from the peer, including heartbeats, which it sends
+     * however busy its shards are; {@link Long#MAX_VALUE} if unknown. Any thread.
      */
     long silence(String node);
 

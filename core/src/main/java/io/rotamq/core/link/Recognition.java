@@ -5,12 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest identifiers that one peer sent and how they were answered, so that a message which it
- * sends again is not taken twice. Each shard of the peer counts for itself, so each has a ring of
- * its own. Shared by the link's thread and the shards: everything under the monitor.
+ * Remembers one peer's recent request ids and their answers, so that a resent message is not
+ * processed twice. Each of the peer's shards has its own counter, and so its own ring buffer.
+ * Shared by the link thread and the shards; guarded by the monitor.
  */
 public final class Recognition {
-    /** More than a shard of a peer may have unanswered ({@link Ids#MOST_OPEN}). */
+    /** Larger than the limit on a shard's unanswered messages ({@link Ids#MOST_OPEN}). */
     private static final int RING = 1 << 14;
 
     private static final byte UNDER_WAY = -1;
@@ -23,13 +23,13 @@ public final class Recognition {
         final byte[] answers = new byte[RING];
     }
 
-    /** What is known of an identifier. */
+    /** The status of a request id. */
     public sealed interface Known {}
 
-    /** Never seen, or so long ago that nobody sends it again. */
+    /** Never seen, or too old to be resent. */
     public record New() implements Known {}
 
-    /** It will be answered. */
+    /** Received but not yet answered. */
     public record UnderWay() implements Known {}
 
     public record Answered(Verdict verdict) implements Known {}
@@ -37,7 +37,7 @@ public final class Recognition {
     private static final Known NEW = new New();
     private static final Known IS_UNDER_WAY = new UnderWay();
 
-    /** A message arrives; if it is new it is under way from now on. */
+    /** Returns the status of a received id, and marks a new one as in progress. */
     public synchronized Known arrives(long id) {
         Ring ring = ring(id);
         int at = at(id);
@@ -50,7 +50,7 @@ public final class Recognition {
         return NEW;
     }
 
-    @SuppressWarnings("EnumOrdinal") // of a table that lives as long as the process
+    @SuppressWarnings("EnumOrdinal") // the table never leaves the process
     public synchronized void answered(long id, Verdict verdict) {
         Ring ring = ring(id);
         int at = at(id);
@@ -67,7 +67,7 @@ public final class Recognition {
                 && (answer == UNDER_WAY || VERDICTS[answer] == Verdict.ACCEPTED);
     }
 
-    /** Another process of the peer begins, and nothing of the one before comes any more. */
+    /** Forgets all ids, when a new process of the peer replaces the old one. */
     public synchronized void clear() {
         Arrays.fill(rings, null);
     }

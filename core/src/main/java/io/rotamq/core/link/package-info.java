@@ -1,4 +1,4 @@
-/** What nodes say to each other: the frames, their identifiers, and the port that carries them. */
+/** The protocol between nodes: frames, their ids, and the port that carries them. */
 @NullMarked
 package io.rotamq.core.link;
 

@@ -21,11 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node tells the others by the registry: that it is there, for which filters it has plain
- * subscribers, who is a member of which group. All of it is leased except the members with
- * persistent sessions, which outlive their node. Shards say what changes, and what the registry
- * does not hold is written again until it does. Everything under the monitor; writes of one key are
- * handed over in the order of the changes.
+ * Keeps this node's records in the registry up to date: its registration, the filters of its plain
+ * subscribers and its group members. Records are leased, except those of persistent members, which
+ * outlive their node. Shards report changes, and each record is rewritten until the registry
+ * confirms it. All state is guarded by the monitor; writes of one key are issued in order.
  */
 public final class Announcements implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
@@ -59,7 +58,10 @@ public final class Announcements implements Announcer {
         this.registry = registry;
     }
 
-    /** What was said so far is written, and what is said from now on at once. */
+    /**
+     * Registers the node and writes the records collected so far. Later changes are written at
+     * once.
+     */
     public synchronized void begin(NodeRecord record) {
         begun = true;
         if (replicated) {
@@ -72,7 +74,7 @@ public final class Announcements implements Announcer {
         rewrite();
     }
 
-    /** Of the latest fact that the registry is known to hold. */
+    /** The revision of the latest confirmed record. */
     public synchronized long revision() {
         return latest;
     }
@@ -82,12 +84,14 @@ public final class Announcements implements Announcer {
         return unheld() == 0 ? lastWrite : 0;
     }
 
-    /** Whether the other nodes can know that this node's store is replicated. */
+    /** Whether the registry has confirmed the record of this node's replicated store. */
     public synchronized boolean isStoreAnnounced() {
         return storeRecord != null && storeRecord.revision > 0;
     }
 
-    /** Tells the others that nothing is left to adopt; call again until it returns true. */
+    /**
+     * Removes the store's record, as nothing is left to adopt; call again until it returns true.
+     */
     public synchronized boolean withdrawStore() {
         if (storeRecord == null) {
             return true;
@@ -98,12 +102,12 @@ public final class Announcements implements Announcer {
         return storeRecord.held;
     }
 
-    /** Writes that were handed to the registry, for operators. */
+    /** The number of writes issued to the registry, for metrics. */
     public long writes() {
         return writes.get();
     }
 
-    /** What the registry is not known to say. */
+    /** The number of records that the registry has not confirmed. */
     public synchronized int unheld() {
         return (int) facts.values().stream().filter(fact -> !fact.held).count();
     }
@@ -145,7 +149,7 @@ public final class Announcements implements Announcer {
         Fact fact = fact(key(member));
         Member known = fact.member;
         if (known != null && known.place() > member.place()) {
-            // Of a session that is leaving, while its client is back already.
+            // This member belongs to an ending session whose client has already reconnected.
             return;
         }
         fact.member = member;
@@ -159,7 +163,7 @@ public final class Announcements implements Announcer {
         Fact fact = fact(key(member));
         Member known = fact.member;
         if (known != null && !known.equals(member)) {
-            // Its client came back to this node before its session had left: that one is there.
+            // The client reconnected before its old session ended: keep the new member's record.
             return;
         }
         fact.member = null;
@@ -260,7 +264,7 @@ public final class Announcements implements Announcer {
         reached.forEach(Agreement::holds);
     }
 
-    /** Peers take a record that is older than its node's for one left over by a dead process. */
+    /** Peers treat a record older than its node's registration as left over by a dead process. */
     private void keepNewerThanRegistration(Fact written) {
         if (registration == null || !registration.held) {
             return;
@@ -282,7 +286,7 @@ public final class Announcements implements Announcer {
         }
     }
 
-    /** Writes again what failed, from time to time. */
+    /** Periodically retries failed writes. */
     public synchronized void tick(long now) {
         if (begun && now >= nextRetry) {
             nextRetry = now + RETRY;
@@ -299,7 +303,7 @@ public final class Announcements implements Announcer {
         }
     }
 
-    /** All that was leased is gone. */
+    /** Rewrites the records, because the leased ones have expired. */
     public synchronized void leaseLost() {
         latest = 0;
         lastWrite = 0;
@@ -314,7 +318,7 @@ public final class Announcements implements Announcer {
         }
     }
 
-    /** Restores a record of this node that somebody else has deleted. */
+    /** Restores a record of this node that someone else has deleted. */
     public synchronized void removed(String key, long revision) {
         Fact fact = facts.get(key);
         if (fact != null && fact.value != null && fact.held && fact.revision < revision) {
@@ -323,10 +327,10 @@ public final class Announcements implements Announcer {
     }
 
     /**
-     * What the registry says of this node, all of it: what is missing or wrong is written again,
-     * and what an earlier process left behind is removed.
+     * Reconciles this node's records with a snapshot: rewrites those that are missing or wrong, and
+     * removes those left by an earlier process.
      *
-     * @return members of which it is known now since when they are there
+     * @return the members whose {@linkplain Member#since revision} has changed
      */
     public synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
         // Writes race with the first snapshot. Later, a newer revision proves nothing: the
@@ -365,7 +369,10 @@ public final class Announcements implements Announcer {
         return aged;
     }
 
-    /** The registry says this of a key of this node; the member that it is about, if any. */
+    /**
+     * Handles a watched write of one of this node's keys; returns the member whose revision
+     * changed.
+     */
     public synchronized @Nullable Member seen(Entry entry) {
         watched = Math.max(watched, entry.revision());
         Fact fact = facts.get(entry.key());
@@ -379,7 +386,7 @@ public final class Announcements implements Announcer {
         if (member == null) {
             return null;
         }
-        // It is lower after the registry was restored from a backup.
+        // The revision is lower after the registry was restored from a backup.
         if (member.joined() == 0 || entry.created() < member.joined()) {
             member.joined(entry.created());
         }
@@ -402,8 +409,8 @@ public final class Announcements implements Announcer {
     }
 
     /**
-     * Runs an action once others can know of these subscriptions of a client; false if they can
-     * already.
+     * Runs an action once the registry has confirmed these subscriptions of a client. Returns
+     * false, without running it, if it already has.
      */
     public synchronized boolean await(
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
@@ -422,7 +429,7 @@ public final class Announcements implements Announcer {
         return true;
     }
 
-    /** Why the registry refuses to record a subscription; null if it has, or may yet. */
+    /** Why the registry refuses to record a subscription; null if it is recorded or pending. */
     public synchronized @Nullable String refusal(String clientId, SubscriptionFilter filter) {
         Fact fact = facts.get(key(clientId, filter).text());
         return fact == null || fact.held ? null : registry.writeRefusal();

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What this node wants one key to say. Guarded by the monitor of {@link Announcements}. */
+/**
+ * The desired value of one of this node's registry keys, and the state of writing it. Guarded by
+ * the monitor of {@link Announcements}.
+ */
 final class Fact {
-    /** What one SUBACK waits for: so many facts that the registry has to hold. Any thread. */
+    /** Counts down the records that one SUBACK waits for. Any thread. */
     static final class Agreement {
         private final AtomicInteger open;
         private final Runnable reached;
@@ -18,7 +21,7 @@ final class Fact {
             this.reached = reached;
         }
 
-        /** The registry holds one of them, or a later one in its place. */
+        /** The registry has confirmed one of the records, or a later value of it. */
         void holds() {
             if (open.decrementAndGet() == 0) {
                 reached.run();
@@ -28,31 +31,31 @@ final class Fact {
 
     final String key;
 
-    /** What it is about; null for a plain filter or the node itself. */
+    /** The member that it describes; null for other kinds of record. */
     @Nullable Member member;
 
     /** Null if the key is to be removed. */
     @Nullable String value;
 
-    /** Whether the key goes with the lease of the node. */
+    /** Whether the key expires with the node's lease. */
     boolean leased = true;
 
-    /** Bit set of the shards that have plain subscribers for it. */
+    /** For a route, the bit set of the shards that have subscribers. */
     long shards;
 
     /** The number of those subscriptions that outlive the node. */
     int persistent;
 
-    /** Rises with every write, so that the answer of an earlier one is told from the latest. */
+    /** Incremented by every write, to recognise the answers to earlier ones. */
     long version;
 
-    /** Whether the latest write is not answered. */
+    /** Whether the latest write is unanswered. */
     boolean underWay;
 
-    /** Whether the registry is known to say it. */
+    /** Whether the registry has confirmed the desired value. */
     boolean held;
 
-    /** Of the latest write that was answered. */
+    /** The revision of the latest answered write. */
     long revision;
 
     /** The latest revision at which the key had another value. */

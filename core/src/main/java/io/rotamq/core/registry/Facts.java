@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of the {@link Registry}: {@code name=value} with spaces between, so that an operator can
- * read it, and a version that does not know a name passes over it. Immutable but while it is built.
+ * The fields of a {@link Registry} value, as space-separated {@code name=value} pairs. Operators
+ * can read the format, and older releases skip unknown names. Not modified once it is built.
+ * Internal.
  */
 public final class Facts {
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -26,7 +27,9 @@ public final class Facts {
         return facts;
     }
 
-    /** What cannot be decoded counts as absent: one damaged record must not stop the node. */
+    /**
+     * A field that cannot be decoded counts as absent: one damaged record must not stop the node.
+     */
     private void read(String name, String encoded) {
         try {
             values.put(name, URLDecoder.decode(encoded, StandardCharsets.UTF_8));
@@ -52,7 +55,7 @@ public final class Facts {
         return values.getOrDefault(name, otherwise);
     }
 
-    /** What is no number counts as absent as well. */
+    /** A value that is not a number counts as absent. */
     public long number(String name, long otherwise) {
         String value = values.get(name);
         if (value == null) {
@@ -65,7 +68,7 @@ public final class Facts {
         }
     }
 
-    /** All of them, by name. */
+    /** All fields by name. */
     public Map<String, String> all() {
         return Collections.unmodifiableMap(values);
     }

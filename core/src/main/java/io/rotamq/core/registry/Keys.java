@@ -3,13 +3,13 @@ package io.rotamq.core.registry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of the {@link Registry}: a kind and its parts, separated by a character that no MQTT
- * text contains.
+ * A key of the {@link Registry}: a kind and its parts, separated by a character that MQTT strings
+ * cannot contain.
  */
 public sealed interface Keys {
     char SEPARATOR = '\0';
 
-    /** A node that is there; leased. */
+    /** A node's registration; leased. */
     record OfNode(String node) implements Keys {}
 
     /** A node's replicated store has state that it has not handed over; not leased. */
@@ -21,16 +21,16 @@ public sealed interface Keys {
     /** A member of a group; leased unless its session is persistent. */
     record OfMember(String node, String group, String clientId) implements Keys {}
 
-    /** Who owns the session of a client. */
+    /** The owner of a client's session. */
     record OfOwner(String clientId) implements Keys {}
 
-    /** A rule of share groups, set while running. */
+    /** A group rule that was set at run time. */
     record OfRule(String sharePattern, String filterPattern) implements Keys {}
 
-    /** The mark that the rules of the cluster are there, even if there is none. */
+    /** Marks that the cluster's rules are initialised, even if there are none. */
     record OfRules() implements Keys {}
 
-    /** The text of the key. */
+    /** The encoded key. */
     default String text() {
         return switch (this) {
             case OfNode(String node) -> "n" + SEPARATOR + node;
@@ -45,7 +45,7 @@ public sealed interface Keys {
         };
     }
 
-    /** Null for a key that this version does not know: a newer one may have written it. */
+    /** Null for an unknown key, which a newer release may have written. */
     static @Nullable Keys parse(String text) {
         String[] parts = text.split(String.valueOf(SEPARATOR), -1);
         return switch (parts[0] + parts.length) {

@@ -4,16 +4,16 @@ import io.rotamq.mqtt.Publish;
 import java.util.List;
 
 /**
- * A member of a group, as other nodes need to know it.
+ * The registry record of a group member: what other nodes need to dispatch to it.
  *
- * @param qos granted
+ * @param qos the granted QoS
  * @param online whether its client is connected
  * @param outlives whether the session outlives its connection
- * @param durable whether the session survives its process
- * @param window how many messages it may have unacknowledged
- * @param largest bytes of the largest packet that its client takes
- * @param keys globs of the routing keys that it takes; empty for every key
- * @param identifier its Subscription Identifier, which counts towards {@code largest}; 0 for none
+ * @param durable whether the session survives a restart of its node
+ * @param window the limit on its unacknowledged messages
+ * @param largest its client's Maximum Packet Size, in bytes
+ * @param keys globs of the routing keys that it accepts; empty for every key
+ * @param identifier its Subscription Identifier, which counts towards the packet size; 0 for none
  */
 public record MemberRecord(
         int qos,
@@ -24,10 +24,10 @@ public record MemberRecord(
         long largest,
         List<String> keys,
         int identifier) {
-    /** Assumed when a record does not say. */
+    /** Assumed for a record without the field. */
     private static final int LARGEST_IDENTIFIER = 268_435_455;
 
-    /** With room for any Subscription Identifier. */
+    /** Allows for the largest Subscription Identifier. */
     public MemberRecord(
             int qos,
             boolean online,

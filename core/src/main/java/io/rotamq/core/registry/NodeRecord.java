@@ -1,13 +1,13 @@
 package io.rotamq.core.registry;
 
 /**
- * A node that is there.
+ * A node's registration.
  *
- * @param incarnation tells its processes apart; rises with each start
+ * @param incarnation identifies this process of the node; increases with each start
  * @param address where peers reach it, as {@code host:port}
- * @param protocol version of the frames that it speaks
+ * @param protocol its version of the link protocol
  * @param software version of the broker, for operators
- * @param adopter the node that runs this one in place of its dead process; else empty
+ * @param adopter the node that runs this one in place of its dead process; otherwise empty
  */
 public record NodeRecord(
         long incarnation, String address, int protocol, String software, String adopter) {

@@ -4,34 +4,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Facts that all nodes of a cluster share and that change slowly: small values under keys, with
- * revisions, some of them leased by the node that wrote them. No publish ever asks it.
+ * The cluster's store of slowly changing metadata, modelled on etcd: small values under keys, with
+ * revisions, leases and a watch. It is never called on the publish path.
  *
- * <p>Calls may come from any thread and never wait; answers and changes are told on threads of the
- * registry, changes one at a time and in the order of their revisions. Whoever is told neither
- * waits nor blocks.
+ * <p>Any thread may call it, and no call blocks. Callbacks run on the registry's threads and must
+ * not block. Changes are delivered one at a time, in revision order.
  */
 public interface Registry {
-    /** An expected revision that stands for "whatever is there". */
+    /** The expected revision of an unconditional write. */
     long ANY = -1;
 
-    /** An expected revision that stands for "nothing is there". */
+    /** The expected revision of a key that must not exist. */
     long ABSENT = 0;
 
     /**
-     * A fact.
+     * A key and its value.
      *
-     * @param created revision at which the key came to be; it stays while the key is written anew
-     * @param revision at which it was written last
+     * @param created the revision at which the key was created; unchanged by later writes
+     * @param revision the revision of its latest write
      */
     record Entry(String key, String value, long created, long revision) {}
 
     /**
-     * A change that is wanted.
+     * A put or delete, which may be conditional.
      *
-     * @param value null to remove the key
-     * @param expected the revision that the key must have now; {@link #ANY}; {@link #ABSENT}
-     * @param leased whether it goes with the lease of this node, should the node be lost
+     * @param value null to delete the key
+     * @param expected the revision that the key must have, {@link #ANY} or {@link #ABSENT}
+     * @param leased whether the key expires with this node's lease
      */
     record Write(String key, @Nullable String value, long expected, boolean leased) {
         public static Write put(String key, String value, boolean leased) {
@@ -43,33 +42,33 @@ public interface Registry {
         }
     }
 
-    /** What became of a {@link Write}; exactly one of the methods is called, once. */
+    /** The outcome of a {@link Write}. Exactly one method is called, once. */
     interface Answer {
-        /** It is done, and every other node will hear of it. */
+        /** The write is committed, and every node's watch will report it. */
         void written(long revision);
 
-        /** The key has another revision than was expected; what is there now. */
+        /** The key does not have the expected revision; {@code present} is its current entry. */
         void conflicted(@Nullable Entry present);
 
-        /** It is not known whether it was done: nobody answered in time, or no quorum. */
+        /** The outcome is unknown, because of a time-out or a lost quorum. */
         void failed(String reason);
     }
 
-    /** Hears what is registered, this node's own facts included. */
+    /** Receives all entries and their changes, including this node's own. */
     interface Watcher {
         /**
-         * All there is. Comes first, and again whenever changes may have been missed – lost watch,
-         * compaction, a restart of the registry: it replaces all that was told before.
+         * Replaces everything reported before. Called first, and again whenever changes may have
+         * been missed: after a lost watch, a compaction or a restart of the registry.
          */
         void snapshot(List<Entry> entries, long revision);
 
-        /** Changes since, in order. Those of one revision come together. */
+        /** Reports changes in order. Those of one revision come in one call. */
         void changed(List<Change> changes, long revision);
 
-        /** Nothing was heard for a while: what is known may be old until the next snapshot. */
+        /** The watch is interrupted: the reported state may be stale until the next snapshot. */
         void outdated(String reason);
 
-        /** The lease of this node ran out: all it had leased is gone and must be written anew. */
+        /** This node's lease has expired: its leased keys are gone and must be rewritten. */
         void leaseLost();
     }
 
@@ -87,31 +86,30 @@ public interface Registry {
         record Removed(String key) implements Change {}
     }
 
-    /** How the registry is, seen from this node. */
+    /** The registry's availability, as this node sees it. */
     sealed interface State {
         record Serving() implements State {}
 
-        /** It does not answer, or has no quorum: agreement is not to be had now. */
+        /** It does not answer, or has no quorum. */
         record Unreachable(String reason) implements State {}
     }
 
     /**
-     * Has one fact changed. Many of them are sent together, however they come; writes of one key
-     * are done in the order of the calls.
+     * Writes one key. Writes are batched; those of one key are applied in the order of the calls.
      */
     void write(Write write, Answer answer);
 
-    /** Reads one fact, as it is now by the agreement of the registry. */
+    /** Reads one key, with linearizable consistency. */
     void read(String key, Reading reading);
 
-    /** What a {@link #read} found; one of the methods is called, once. */
+    /** The outcome of a {@link #read}. Exactly one method is called, once. */
     interface Reading {
         void found(@Nullable Entry entry);
 
         void failed(String reason);
     }
 
-    /** Begins to tell all facts; called once, before anything else. */
+    /** Starts the watch. Called once, before any other method. */
     void watch(Watcher watcher);
 
     State state();

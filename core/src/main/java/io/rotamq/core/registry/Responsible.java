@@ -3,15 +3,15 @@ package io.rotamq.core.registry;
 import java.util.List;
 
 /**
- * Which node sees to something when one is enough. All that know the same nodes agree; when a node
- * comes it takes over its share and nothing else moves, and when one goes only its share does.
+ * Assigns a task to one node by rendezvous (highest random weight) hashing. Nodes with the same
+ * list of nodes agree, and only the share of a node that joins or leaves is reassigned.
  */
 public final class Responsible {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private Responsible() {}
 
-    /** The node for which a name weighs most; empty if there is none. */
+    /** The node with the highest weight for the name; empty if the list is empty. */
     public static String of(String name, List<String> nodes) {
         String heaviest = "";
         long most = Long.MIN_VALUE;

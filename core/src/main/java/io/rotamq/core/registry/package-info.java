@@ -1,6 +1,6 @@
 /**
- * What all nodes agree on: the port of the registry, its keys and values, and what this node
- * announces there.
+ * The cluster's shared metadata: the registry port, its keys and values, and the writing of this
+ * node's records.
  */
 @NullMarked
 package io.rotamq.core.registry;
