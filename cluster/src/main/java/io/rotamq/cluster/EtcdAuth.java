@@ -61,12 +61,12 @@ final class EtcdAuth {
     }
 
     private void accepted(@Nullable String token) {
-        channel.use(token);
+        channel.useToken(token);
         complete(Status.OK);
     }
 
     private void rejected(Status status) {
-        if (EtcdReply.says(status, "authentication is not enabled")) {
+        if (EtcdReply.mentions(status, "authentication is not enabled")) {
             LOG.warn("etcd has authentication switched off: continuing without user {}", login);
             accepted(null);
         } else {
@@ -103,8 +103,8 @@ final class EtcdAuth {
     boolean needsNewToken(Status status) {
         return login != null
                 && (status.getCode() == Status.Code.UNAUTHENTICATED
-                        || EtcdReply.says(status, "revision of auth store is old")
-                        || EtcdReply.says(status, "revision in header is old")
-                        || EtcdReply.says(status, "user name is empty"));
+                        || EtcdReply.mentions(status, "revision of auth store is old")
+                        || EtcdReply.mentions(status, "revision in header is old")
+                        || EtcdReply.mentions(status, "user name is empty"));
     }
 }

@@ -59,10 +59,10 @@ final class EtcdChannel {
         }
         channel = builder.build();
         timeout = settings.callTimeout();
-        calls = with(null);
+        calls = withToken(null);
     }
 
-    private Channel with(@Nullable String token) {
+    private Channel withToken(@Nullable String token) {
         Metadata headers = new Metadata();
         headers.put(HAS_LEADER, "true");
         if (token != null) {
@@ -73,13 +73,13 @@ final class EtcdChannel {
     }
 
     /** Calls from now on are those of a user; null for none. */
-    void use(@Nullable String token) {
-        calls = with(token);
+    void useToken(@Nullable String token) {
+        calls = withToken(token);
     }
 
     /** Without the token: etcd rejects even a login that carries an expired one. */
     AuthGrpc.AuthStub auth(Duration deadline) {
-        return AuthGrpc.newStub(with(null))
+        return AuthGrpc.newStub(withToken(null))
                 .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -87,8 +87,8 @@ final class EtcdChannel {
         return kv(timeout);
     }
 
-    KVGrpc.KVStub kv(Duration patience) {
-        return KVGrpc.newStub(calls).withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+    KVGrpc.KVStub kv(Duration deadline) {
+        return KVGrpc.newStub(calls).withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     LeaseGrpc.LeaseStub lease() {
@@ -110,7 +110,7 @@ final class EtcdChannel {
         channel.shutdownNow();
     }
 
-    boolean awaitTermination(Duration patience) throws InterruptedException {
-        return channel.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+    boolean awaitTermination(Duration deadline) throws InterruptedException {
+        return channel.awaitTermination(deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

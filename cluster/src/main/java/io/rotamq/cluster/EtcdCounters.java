@@ -21,18 +21,18 @@ final class EtcdCounters {
     final AtomicLong revision = new AtomicLong();
     final AtomicLong lease = new AtomicLong();
     volatile String endpoint = "";
-    private final AtomicLong watchHeard = new AtomicLong(NEVER);
+    private final AtomicLong watchResponded = new AtomicLong(NEVER);
 
-    void watchHeard(long nanos) {
-        watchHeard.set(nanos);
+    void watchResponded(long nanos) {
+        watchResponded.set(nanos);
     }
 
     void watchLost() {
-        watchHeard.set(NEVER);
+        watchResponded.set(NEVER);
     }
 
     RegistryStatistics read(long nanos) {
-        long heard = watchHeard.get();
+        long responded = watchResponded.get();
         return new RegistryStatistics(
                 writes.get(),
                 conflicts.get(),
@@ -44,7 +44,7 @@ final class EtcdCounters {
                 connections.get(),
                 leasesLost.get(),
                 waiting.get(),
-                heard == NEVER ? -1 : TimeUnit.NANOSECONDS.toMillis(nanos - heard),
+                responded == NEVER ? -1 : TimeUnit.NANOSECONDS.toMillis(nanos - responded),
                 revision.get(),
                 lease.get(),
                 endpoint);

@@ -78,7 +78,7 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     void tick(long now) {
-        if (stream == null || session.isOver()) {
+        if (stream == null || session.hasEnded()) {
             return;
         }
         if (unanswered && now - sent > timeout) {
@@ -90,7 +90,7 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
 
     @Override
     public void onNext(LeaseKeepAliveResponse response) {
-        if (session.isOver()) {
+        if (session.hasEnded()) {
             return;
         }
         unanswered = false;

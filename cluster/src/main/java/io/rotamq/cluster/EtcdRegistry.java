@@ -38,18 +38,18 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     /** A registry that has agreed on nothing for so long counts as unreachable. */
     private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    private static final long TICK = 50;
-    private static final long LONGEST_PAUSE = 1000;
+    private static final long TICK_MILLIS = 50;
+    private static final long MAXIMUM_BACKOFF_MILLIS = 1000;
     private static final long WARNING_INTERVAL = TimeUnit.SECONDS.toNanos(30);
     private static final String SPACE_REMEDY =
             "; compact and defragment etcd, disarm its alarm, and run it with"
                     + " --auto-compaction-retention";
 
     /** What other threads want done. */
-    private sealed interface Asked {
-        record ToWrite(EtcdWrite write) implements Asked {}
+    private sealed interface Request {
+        record ToWrite(EtcdWrite write) implements Request {}
 
-        record ToRead(String key, Reading reading, long since) implements Asked {}
+        record ToRead(String key, Reading reading, long since) implements Request {}
     }
 
     private final EtcdSettings settings;
@@ -61,15 +61,15 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     private final ScheduledExecutorService loop =
             Executors.newSingleThreadScheduledExecutor(
                     new DefaultThreadFactory("rotamq-registry", true));
-    private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
-    private final EtcdSession.Common common;
+    private final EtcdSession.Context common;
 
     // Of the loop.
     private final EtcdWrites writes;
-    private final Deque<Asked.ToRead> readings = new ArrayDeque<>();
+    private final Deque<Request.ToRead> pendingReads = new ArrayDeque<>();
     private @Nullable Watcher watcher;
     private @Nullable EtcdSession session;
     private Endpoint endpoint;
@@ -82,8 +82,8 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
 
     // Written by the loop, read by all.
     private volatile @Nullable EtcdChannel channel;
-    private volatile long heardAt;
-    private volatile String trouble = "not connected yet";
+    private volatile long lastResponse;
+    private volatile String lastFailure = "not connected yet";
     private volatile @Nullable String writeRefusal;
 
     /**
@@ -102,16 +102,16 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
                         NioIoHandler.newFactory());
         endpoint = endpoints.getFirst();
         keys = new EtcdKeys(settings.prefix());
-        writes = new EtcdWrites(keys, counters, EtcdRegistry::tell);
-        heardAt = System.nanoTime() - UNREACHABLE_AFTER;
+        writes = new EtcdWrites(keys, counters, EtcdRegistry::invoke);
+        lastResponse = System.nanoTime() - UNREACHABLE_AFTER;
         common =
-                new EtcdSession.Common(
+                new EtcdSession.Context(
                         settings,
                         keys,
                         keys.fence(UUID.randomUUID().toString()),
                         counters,
-                        new Ears());
-        loop.scheduleWithFixedDelay(this::tick, TICK, TICK, TimeUnit.MILLISECONDS);
+                        new SessionEvents());
+        loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ReloadingSslContext tls(EtcdSettings.@Nullable Tls files) {
@@ -140,85 +140,85 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     }
 
     @Override
-    public void watch(Watcher told) {
+    public void watch(Watcher listener) {
         loop.execute(
                 () -> {
-                    watcher = told;
+                    watcher = listener;
                     connect();
                 });
     }
 
     @Override
     public void write(Write write, Answer answer) {
-        ask(new Asked.ToWrite(new EtcdWrite(write, answer, System.nanoTime())));
+        submit(new Request.ToWrite(new EtcdWrite(write, answer, System.nanoTime())));
     }
 
     @Override
     public void read(String key, Reading reading) {
-        ask(new Asked.ToRead(key, reading, System.nanoTime()));
+        submit(new Request.ToRead(key, reading, System.nanoTime()));
     }
 
-    private void ask(Asked wish) {
-        asked.add(wish);
+    private void submit(Request request) {
+        requests.add(request);
         if (closing.get()) {
-            refuseRest();
+            failQueued();
         } else if (!woken.getAndSet(true)) {
             try {
-                loop.execute(this::take);
+                loop.execute(this::drainRequests);
             } catch (RejectedExecutionException e) {
-                refuseRest();
+                failQueued();
             }
         }
     }
 
     /** Whoever takes one out of the queue answers it; so each is answered once. */
-    private void refuseRest() {
-        for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
-            switch (wish) {
-                case Asked.ToWrite(EtcdWrite write) -> write.answer().failed("closed");
-                case Asked.ToRead reading -> reading.reading().failed("closed");
+    private void failQueued() {
+        for (Request request = requests.poll(); request != null; request = requests.poll()) {
+            switch (request) {
+                case Request.ToWrite(EtcdWrite write) -> write.answer().failed("closed");
+                case Request.ToRead reading -> reading.reading().failed("closed");
             }
         }
     }
 
-    private void take() {
+    private void drainRequests() {
         woken.set(false);
-        for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
-            switch (wish) {
-                case Asked.ToWrite(EtcdWrite write) -> writes.add(write);
-                case Asked.ToRead reading -> read(reading);
+        for (Request request = requests.poll(); request != null; request = requests.poll()) {
+            switch (request) {
+                case Request.ToWrite(EtcdWrite write) -> writes.add(write);
+                case Request.ToRead reading -> read(reading);
             }
         }
         writes.pump();
     }
 
-    private void read(Asked.ToRead wish) {
-        EtcdSession by = session;
-        if (by == null || !by.isOpen()) {
-            readings.add(wish);
+    private void read(Request.ToRead request) {
+        EtcdSession active = session;
+        if (active == null || !active.isOpen()) {
+            pendingReads.add(request);
             return;
         }
-        by.read(
-                keys.bytes(wish.key()),
+        active.read(
+                keys.bytes(request.key()),
                 response -> {
                     counters.readings.incrementAndGet();
                     Entry found =
                             response.getKvsCount() == 0 ? null : keys.entry(response.getKvs(0));
-                    tell(() -> wish.reading().found(found));
+                    invoke(() -> request.reading().found(found));
                 },
-                status -> fail(wish, EtcdReply.text(status)));
+                status -> fail(request, EtcdReply.text(status)));
     }
 
-    private void fail(Asked.ToRead wish, String reason) {
+    private void fail(Request.ToRead request, String reason) {
         counters.failures.incrementAndGet();
-        tell(() -> wish.reading().failed(reason));
+        invoke(() -> request.reading().failed(reason));
     }
 
     @Override
     public State state() {
-        return System.nanoTime() - heardAt < UNREACHABLE_AFTER
+        return System.nanoTime() - lastResponse < UNREACHABLE_AFTER
                 ? new State.Serving()
-                : new State.Unreachable(trouble);
+                : new State.Unreachable(lastFailure);
     }
 
     /** How it is; any thread. */
@@ -239,13 +239,13 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
             retry(e.toString());
             return;
         }
-        EtcdSession begun = new EtcdSession(common, channel, lease);
-        session = begun;
-        begun.begin();
+        EtcdSession created = new EtcdSession(common, channel, lease);
+        session = created;
+        created.begin();
     }
 
     private void retry(String reason) {
-        trouble = reason;
+        lastFailure = reason;
         if (closing.get()) {
             return;
         }
@@ -254,22 +254,22 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
             warnedAt = now;
             LOG.warn("No connection with etcd at {}, trying again: {}", endpoint, reason);
         }
-        loop.schedule(this::connect, pause(), TimeUnit.MILLISECONDS);
+        loop.schedule(this::connect, backoff(), TimeUnit.MILLISECONDS);
         attempts++;
     }
 
     /** Each endpoint is tried at once; when all have failed, pauses grow. */
-    private long pause() {
+    private long backoff() {
         int rounds = attempts / endpoints.size();
-        return rounds == 0 ? 0 : Math.min(LONGEST_PAUSE, 50L << Math.min(rounds, 5));
+        return rounds == 0 ? 0 : Math.min(MAXIMUM_BACKOFF_MILLIS, 50L << Math.min(rounds, 5));
     }
 
     private void tick() {
         try {
             long now = System.nanoTime();
-            EtcdSession by = session;
-            if (by != null) {
-                by.tick(now);
+            EtcdSession active = session;
+            if (active != null) {
+                active.tick(now);
             }
             if (session == null || !session.isOpen()) {
                 expire(now - settings.callTimeout().toNanos());
@@ -285,38 +285,38 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
 
     /** Fails what waited for a connection for too long. */
     private void expire(long before) {
-        String reason = "etcd is unreachable: " + trouble;
+        String reason = "etcd is unreachable: " + lastFailure;
         writes.expire(before, reason);
-        while (!readings.isEmpty() && readings.element().since() - before < 0) {
-            fail(readings.remove(), reason);
+        while (!pendingReads.isEmpty() && pendingReads.element().since() - before < 0) {
+            fail(pendingReads.remove(), reason);
         }
     }
 
     /** Tells somebody something; what goes wrong there must not stop the registry. */
-    private static void tell(Runnable news) {
+    private static void invoke(Runnable callback) {
         try {
-            news.run();
+            callback.run();
         } catch (RuntimeException e) {
             LOG.error("Who was told by the registry failed", e);
         }
     }
 
     /** What sessions tell; on the loop. */
-    private final class Ears implements EtcdSession.Host {
+    private final class SessionEvents implements EtcdSession.Listener {
         @Override
-        public void established(EtcdSession by) {
+        public void established(EtcdSession active) {
             counters.connections.incrementAndGet();
             LOG.info("Connected with etcd at {}", endpoint);
-            lease = by.lease();
-            writes.use(by);
-            while (!readings.isEmpty()) {
-                read(readings.remove());
+            lease = active.lease();
+            writes.use(active);
+            while (!pendingReads.isEmpty()) {
+                read(pendingReads.remove());
             }
         }
 
         @Override
-        public void heard() {
-            heardAt = System.nanoTime();
+        public void responded() {
+            lastResponse = System.nanoTime();
         }
 
         @Override
@@ -335,7 +335,7 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
             LOG.warn("The etcd lease has expired: other nodes took this one for lost");
             lease = 0;
             counters.leasesLost.incrementAndGet();
-            tell(watcher()::leaseLost);
+            invoke(watcher()::leaseLost);
         }
 
         @Override
@@ -350,24 +350,24 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
                         before,
                         revision);
             }
-            tell(() -> watcher().snapshot(entries, revision));
+            invoke(() -> watcher().snapshot(entries, revision));
         }
 
         @Override
         public void changed(List<Change> changes, long revision) {
             counters.revision.set(revision);
-            tell(() -> watcher().changed(changes, revision));
+            invoke(() -> watcher().changed(changes, revision));
         }
 
         @Override
-        public void over(EtcdSession by, String reason) {
+        public void ended(EtcdSession active, String reason) {
             retry(reason);
-            lease = by.lease();
+            lease = active.lease();
             writes.use(null);
             session = null;
             if (current) {
                 current = false;
-                tell(() -> watcher().outdated(reason));
+                invoke(() -> watcher().outdated(reason));
             }
         }
 
@@ -387,12 +387,12 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
         }
         loop.execute(
                 () -> {
-                    take();
+                    drainRequests();
                     closeBy = System.nanoTime() + settings.callTimeout().toNanos();
                 });
         try {
-            long patience = 3 * settings.callTimeout().toMillis();
-            if (!ended.await(patience, TimeUnit.MILLISECONDS)) {
+            long timeout = 3 * settings.callTimeout().toMillis();
+            if (!ended.await(timeout, TimeUnit.MILLISECONDS)) {
                 LOG.warn("The lease could not be given back in time; it ends by itself");
             }
             awaitLastAnswers();
@@ -400,7 +400,7 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         network.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        refuseRest();
+        failQueued();
     }
 
     /** What was under way hears on the loop that its channel is closed. */
@@ -416,17 +416,17 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
 
     private void finish() {
         closeBy = 0;
-        EtcdSession by = session;
-        if (by == null || !by.isOpen()) {
+        EtcdSession active = session;
+        if (active == null || !active.isOpen()) {
             end();
         } else {
-            by.revoke(this::end);
+            active.revoke(this::end);
         }
     }
 
     private void end() {
-        trouble = "closed";
-        heardAt = System.nanoTime() - UNREACHABLE_AFTER;
+        lastFailure = "closed";
+        lastResponse = System.nanoTime() - UNREACHABLE_AFTER;
         if (session != null) {
             session.end("closed");
         }

@@ -46,11 +46,11 @@ final class EtcdReply<T> implements StreamObserver<T> {
     }
 
     static boolean isOutOfSpace(Status status) {
-        return says(status, "database space exceeded");
+        return mentions(status, "database space exceeded");
     }
 
     /** Several errors of etcd share a status code and differ only in their text. */
-    static boolean says(Status status, String text) {
+    static boolean mentions(Status status, String text) {
         String description = status.getDescription();
         return description != null && description.contains(text);
     }

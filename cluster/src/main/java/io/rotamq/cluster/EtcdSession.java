@@ -31,12 +31,12 @@ final class EtcdSession implements EtcdWrites.Sender {
     private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
 
     /** Hears how it goes. */
-    interface Host {
+    interface Listener {
         /** Writes may be sent. */
         void established(EtcdSession session);
 
         /** etcd agreed on something. */
-        void heard();
+        void responded();
 
         /** etcd rejects all new values for this reason; null: it accepts them. */
         void writeRefusal(@Nullable Status reason);
@@ -49,23 +49,23 @@ final class EtcdSession implements EtcdWrites.Sender {
         void changed(List<Change> changes, long revision);
 
         /** The session is over; said once. */
-        void over(EtcdSession session, String reason);
+        void ended(EtcdSession session, String reason);
     }
 
     private final EtcdSettings settings;
     private final EtcdChannel channel;
     private final ByteString fence;
-    private final Duration patience;
+    private final Duration failoverTimeout;
     private final EtcdCounters counters;
-    private final Host host;
+    private final Listener listener;
     private final EtcdAuth auth;
     private final EtcdLease lease;
     private final EtcdWatch watch;
-    private final long begun = System.nanoTime();
+    private final long startedAt = System.nanoTime();
     private long fenceRevision;
-    private boolean beating;
+    private boolean heartbeatPending;
     private long beaten;
-    private boolean over;
+    private boolean ended;
 
     /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
     private boolean probeWanted;
@@ -73,44 +73,44 @@ final class EtcdSession implements EtcdWrites.Sender {
     private long nextProbe;
 
     /** What the sessions of one process have in common. */
-    record Common(
+    record Context(
             EtcdSettings settings,
             EtcdKeys keys,
             ByteString fence,
             EtcdCounters counters,
-            Host host) {}
+            Listener listener) {}
 
-    EtcdSession(Common common, EtcdChannel channel, long leaseId) {
+    EtcdSession(Context common, EtcdChannel channel, long leaseId) {
         this.settings = common.settings;
         this.channel = channel;
         this.fence = common.fence;
         this.counters = common.counters;
-        this.host = common.host;
-        patience = patience(settings);
+        this.listener = common.listener;
+        failoverTimeout = failoverTimeout(settings);
         // Only a lease that is running out makes the login urgent.
         auth =
                 new EtcdAuth(
                         channel,
                         settings.login(),
-                        leaseId == 0 ? settings.callTimeout() : patience);
-        lease = new EtcdLease(channel, this, settings.leaseSeconds(), patience, leaseId);
+                        leaseId == 0 ? settings.callTimeout() : failoverTimeout);
+        lease = new EtcdLease(channel, this, settings.leaseSeconds(), failoverTimeout, leaseId);
         watch = new EtcdWatch(channel, this, common.keys, counters);
     }
 
     /** Where there are other members, one that hesitates is left early. */
-    private static Duration patience(EtcdSettings settings) {
-        Duration most = settings.callTimeout();
+    private static Duration failoverTimeout(EtcdSettings settings) {
+        Duration limit = settings.callTimeout();
         Duration second = Duration.ofSeconds(1);
-        return settings.endpoints().size() > 1 && most.compareTo(second) > 0 ? second : most;
+        return settings.endpoints().size() > 1 && limit.compareTo(second) > 0 ? second : limit;
     }
 
     /** Makes a call and continues with its answer unless the session is over; a failure ends it. */
     <T> void call(Consumer<StreamObserver<T>> request, Consumer<T> then) {
-        auth.call(request, answer -> unlessOver(() -> then.accept(answer)), this::fail);
+        auth.call(request, answer -> unlessEnded(() -> then.accept(answer)), this::fail);
     }
 
-    private void unlessOver(Runnable action) {
-        if (!over) {
+    private void unlessEnded(Runnable action) {
+        if (!ended) {
             action.run();
         }
     }
@@ -121,7 +121,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     }
 
     void begin() {
-        auth.logIn(() -> unlessOver(lease::begin), this::fail);
+        auth.logIn(() -> unlessEnded(lease::begin), this::fail);
     }
 
     /** Logs in again and continues, if that is the cure for the status; false if it is not. */
@@ -129,7 +129,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         if (!auth.needsNewToken(status)) {
             return false;
         }
-        auth.logIn(() -> unlessOver(then), this::fail);
+        auth.logIn(() -> unlessEnded(then), this::fail);
         return true;
     }
 
@@ -150,30 +150,30 @@ final class EtcdSession implements EtcdWrites.Sender {
 
     private void fenceSet(PutResponse response) {
         fenceRevision = response.getHeader().getRevision();
-        host.heard();
-        host.writeRefusal(null);
-        host.established(this);
+        listener.responded();
+        listener.writeRefusal(null);
+        listener.established(this);
         watch.begin();
     }
 
     void leaseLost() {
         counters.lease.set(0);
-        host.leaseLost();
+        listener.leaseLost();
         end("the lease ran out");
     }
 
     void tick(long now) {
         lease.tick(now);
         watch.tick(now);
-        if (over) {
+        if (ended) {
             return;
         }
         if (fenceRevision == 0) {
-            if (now - begun > 2 * settings.callTimeout().toNanos()) {
+            if (now - startedAt > 2 * settings.callTimeout().toNanos()) {
                 end("no answer");
             }
-        } else if (!beating && now - beaten >= HEARTBEAT) {
-            beat(now);
+        } else if (!heartbeatPending && now - beaten >= HEARTBEAT) {
+            sendHeartbeat(now);
         } else if (probeWanted && now - nextProbe >= 0) {
             probe();
         }
@@ -183,8 +183,8 @@ final class EtcdSession implements EtcdWrites.Sender {
     private boolean noteRefusal(Status status) {
         boolean refusal =
                 status.getCode() == Status.Code.PERMISSION_DENIED || EtcdReply.isOutOfSpace(status);
-        if (refusal && !over) {
-            host.writeRefusal(status);
+        if (refusal && !ended) {
+            listener.writeRefusal(status);
             if (!probeWanted) {
                 probeWanted = true;
                 nextProbe = System.nanoTime() + PROBE_INTERVAL;
@@ -198,7 +198,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         probeWanted = false;
         auth.call(
                 put(fence.concat(PROBE_SUFFIX)),
-                _ -> host.writeRefusal(null),
+                _ -> listener.writeRefusal(null),
                 status -> {
                     if (!noteRefusal(status)) {
                         end(EtcdReply.text(status));
@@ -207,15 +207,15 @@ final class EtcdSession implements EtcdWrites.Sender {
     }
 
     /** Asks for the fence: needs the agreement of etcd, and shows that the lease is not over. */
-    private void beat(long now) {
-        beating = true;
+    private void sendHeartbeat(long now) {
+        heartbeatPending = true;
         beaten = now;
-        call(get(fence, patience), this::beaten);
+        call(get(fence, failoverTimeout), this::beaten);
     }
 
     private void beaten(RangeResponse response) {
-        beating = false;
-        host.heard();
+        heartbeatPending = false;
+        listener.responded();
         if (response.getKvsCount() == 0 || response.getKvs(0).getModRevision() != fenceRevision) {
             fenced();
         }
@@ -242,7 +242,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         auth.<TxnResponse>call(
                 reply -> channel.kv().txn(batch, reply),
                 response -> {
-                    unlessOver(host::heard);
+                    unlessEnded(listener::responded);
                     success.accept(response);
                 },
                 status -> {
@@ -272,11 +272,11 @@ final class EtcdSession implements EtcdWrites.Sender {
     }
 
     void snapshot(List<Entry> entries, long revision) {
-        host.snapshot(entries, revision);
+        listener.snapshot(entries, revision);
     }
 
     void changed(List<Change> changes, long revision) {
-        host.changed(changes, revision);
+        listener.changed(changes, revision);
     }
 
     @Override
@@ -284,21 +284,21 @@ final class EtcdSession implements EtcdWrites.Sender {
         return lease.id();
     }
 
-    boolean isOver() {
-        return over;
+    boolean hasEnded() {
+        return ended;
     }
 
     @Override
     public boolean isOpen() {
-        return fenceRevision != 0 && !over;
+        return fenceRevision != 0 && !ended;
     }
 
     void end(String reason) {
-        if (!over) {
-            over = true;
+        if (!ended) {
+            ended = true;
             counters.watchLost();
             channel.close();
-            host.over(this, reason);
+            listener.ended(this, reason);
         }
     }
 

@@ -28,11 +28,11 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     private static final int FIRST_PAGE = 100;
     private static final int LARGEST_PAGE = 2000;
     private static final int PAGE_BYTES = 1 << 21;
-    private static final long ASKED_EVERY = TimeUnit.SECONDS.toNanos(1);
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(4);
+    private static final long PROGRESS_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+    private static final long RESPONSE_TIMEOUT = TimeUnit.SECONDS.toNanos(4);
 
     /** Longer: a watch that answers but lags behind on a busy machine has only to be waited for. */
-    private static final long PATIENCE_FOR_CHANGES = TimeUnit.SECONDS.toNanos(10);
+    private static final long EVENT_TIMEOUT = TimeUnit.SECONDS.toNanos(10);
 
     private final EtcdChannel channel;
     private final EtcdSession session;
@@ -43,14 +43,14 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     private long revision;
     private long snapshotRevision;
     private boolean created;
-    private long heard;
-    private long asked;
+    private long lastResponse;
+    private long lastProgressRequest;
 
     /** The latest change that this node made, and one that it has not heard of since a while. */
-    private long latest;
+    private long latestWrite;
 
-    private long missed;
-    private long missedSince;
+    private long awaitedRevision;
+    private long awaitedSince;
 
     EtcdWatch(EtcdChannel channel, EtcdSession session, EtcdKeys keys, EtcdCounters counters) {
         this.channel = channel;
@@ -107,9 +107,9 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
      */
     private void open() {
         snapshotRevision = revision;
-        heard = System.nanoTime();
-        counters.watchHeard(heard);
-        told(revision); // no event will come for writes that the snapshot contains
+        lastResponse = System.nanoTime();
+        counters.watchResponded(lastResponse);
+        advanceTo(revision); // no event will come for writes that the snapshot contains
         stream = channel.watchStream().watch(this);
         stream.onNext(
                 WatchRequest.newBuilder()
@@ -124,32 +124,32 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
 
     /** This node made a change at that revision: the watch has to tell of it. */
     void expect(long changed) {
-        latest = Math.max(latest, changed);
-        if (missed == 0 && changed > revision) {
-            missed = changed;
-            missedSince = System.nanoTime();
+        latestWrite = Math.max(latestWrite, changed);
+        if (awaitedRevision == 0 && changed > revision) {
+            awaitedRevision = changed;
+            awaitedSince = System.nanoTime();
         }
     }
 
     /** A watch that lags behind, but comes on, is not left. */
-    private void told(long at) {
+    private void advanceTo(long at) {
         revision = at;
-        missedSince = heard;
-        if (missed != 0 && at >= missed) {
-            missed = latest > at ? latest : 0;
+        awaitedSince = lastResponse;
+        if (awaitedRevision != 0 && at >= awaitedRevision) {
+            awaitedRevision = latestWrite > at ? latestWrite : 0;
         }
     }
 
     void tick(long now) {
-        if (stream == null || session.isOver()) {
+        if (stream == null || session.hasEnded()) {
             return;
         }
-        if (now - heard > PATIENCE) {
+        if (now - lastResponse > RESPONSE_TIMEOUT) {
             session.end("watch: silent");
-        } else if (created && missed != 0 && now - missedSince > PATIENCE_FOR_CHANGES) {
-            session.end("watch: does not tell of revision " + missed);
-        } else if (created && now - asked > ASKED_EVERY) {
-            asked = now;
+        } else if (created && awaitedRevision != 0 && now - awaitedSince > EVENT_TIMEOUT) {
+            session.end("watch: does not tell of revision " + awaitedRevision);
+        } else if (created && now - lastProgressRequest > PROGRESS_INTERVAL) {
+            lastProgressRequest = now;
             stream.onNext(
                     WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -159,11 +159,11 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
 
     @Override
     public void onNext(WatchResponse response) {
-        if (session.isOver()) {
+        if (session.hasEnded()) {
             return;
         }
-        heard = System.nanoTime();
-        counters.watchHeard(heard);
+        lastResponse = System.nanoTime();
+        counters.watchResponded(lastResponse);
         List<Event> events =
                 response.getEventsList().stream().dropWhile(this::isInSnapshot).toList();
         if (response.getCanceled() || response.getCompactRevision() != 0) {
@@ -175,7 +175,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
             session.end("etcd went back to revision " + events.getFirst().getKv().getModRevision());
         } else {
             created |= response.getCreated();
-            tell(events);
+            report(events);
         }
     }
 
@@ -192,7 +192,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     }
 
     /** Events come in the order of their revisions, all of one revision together. */
-    private void tell(List<Event> events) {
+    private void report(List<Event> events) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             Event event = events.get(i);
@@ -201,7 +201,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
                 changes.add(change(event));
             }
             if (i + 1 == events.size() || events.get(i + 1).getKv().getModRevision() != at) {
-                told(at);
+                advanceTo(at);
                 if (!changes.isEmpty()) {
                     session.changed(List.copyOf(changes), at);
                     changes.clear();

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdWrites {
     /** etcd takes 128 in a transaction, those within its operations included. */
-    static final int MOST_OPERATIONS = 120;
+    static final int MAXIMUM_OPERATIONS = 120;
 
     /** A third of what etcd takes. */
-    private static final int MOST_BYTES = 1 << 19;
+    private static final int MAXIMUM_BYTES = 1 << 19;
 
     /** etcd's own disk writes are batched: more under way is more done with each. */
-    private static final int MOST_BATCHES = 8;
+    private static final int MAXIMUM_BATCHES = 8;
 
     /** Sends a batch; one of both is told, once, and later. */
     interface Sender {
@@ -56,17 +56,17 @@ final class EtcdWrites {
 
     private final EtcdKeys keys;
     private final EtcdCounters counters;
-    private final Consumer<Runnable> tell;
+    private final Consumer<Runnable> callbacks;
     private final Map<String, Deque<EtcdWrite>> byKey = new HashMap<>();
     private final Deque<String> conditional = new ArrayDeque<>();
     private final Deque<String> unconditional = new ArrayDeque<>();
     private @Nullable Sender sender;
-    private int underWay;
+    private int inFlight;
 
-    EtcdWrites(EtcdKeys keys, EtcdCounters counters, Consumer<Runnable> tell) {
+    EtcdWrites(EtcdKeys keys, EtcdCounters counters, Consumer<Runnable> callbacks) {
         this.keys = keys;
         this.counters = counters;
-        this.tell = tell;
+        this.callbacks = callbacks;
     }
 
     void add(EtcdWrite write) {
@@ -100,7 +100,7 @@ final class EtcdWrites {
     /** Sends what can be sent. */
     void pump() {
         Sender current = sender;
-        while (current != null && underWay < MOST_BATCHES) {
+        while (current != null && inFlight < MAXIMUM_BATCHES) {
             List<EtcdWrite> batch = next();
             if (batch.isEmpty()) {
                 return;
@@ -112,7 +112,7 @@ final class EtcdWrites {
     private List<EtcdWrite> next() {
         List<EtcdWrite> batch = new ArrayList<>();
         int bytes = 0;
-        while (batch.size() < MOST_OPERATIONS) {
+        while (batch.size() < MAXIMUM_OPERATIONS) {
             Deque<String> from = conditional.isEmpty() ? unconditional : conditional;
             String key = from.peek();
             if (key == null) {
@@ -120,7 +120,7 @@ final class EtcdWrites {
             }
             EtcdWrite first = queue(key).element();
             bytes += first.size();
-            if (bytes > MOST_BYTES && !batch.isEmpty()) {
+            if (bytes > MAXIMUM_BYTES && !batch.isEmpty()) {
                 break;
             }
             from.remove();
@@ -129,29 +129,29 @@ final class EtcdWrites {
         return batch;
     }
 
-    private void send(Sender by, List<EtcdWrite> batch) {
-        TxnRequest.Builder request = by.begin(TxnRequest.newBuilder());
-        batch.forEach(each -> request.addSuccess(each.operation(keys, by.lease())));
-        underWay++;
+    private void send(Sender via, List<EtcdWrite> batch) {
+        TxnRequest.Builder request = via.begin(TxnRequest.newBuilder());
+        batch.forEach(each -> request.addSuccess(each.operation(keys, via.lease())));
+        inFlight++;
         counters.batches.incrementAndGet();
-        by.send(
+        via.send(
                 request.build(),
                 response -> {
-                    underWay--;
-                    answered(by, batch, response);
+                    inFlight--;
+                    answered(via, batch, response);
                     pump();
                 },
                 status -> {
-                    underWay--;
-                    refused(by, batch, status);
+                    inFlight--;
+                    refused(via, batch, status);
                     pump();
                 });
     }
 
-    private void answered(Sender by, List<EtcdWrite> batch, TxnResponse response) {
+    private void answered(Sender via, List<EtcdWrite> batch, TxnResponse response) {
         if (!response.getSucceeded()) {
             batch.forEach(this::ready);
-            by.fenced();
+            via.fenced();
             return;
         }
         long revision = response.getHeader().getRevision();
@@ -160,31 +160,31 @@ final class EtcdWrites {
             switch (EtcdWrite.result(response.getResponses(i))) {
                 case Result.Done(boolean changed) -> {
                     if (changed) {
-                        by.changed(revision);
+                        via.changed(revision);
                     }
                     counters.writes.incrementAndGet();
-                    over(write, () -> write.answer().written(revision));
+                    complete(write, () -> write.answer().written(revision));
                 }
                 case Result.Conflict(var present) -> {
                     counters.conflicts.incrementAndGet();
                     Entry entry = present.isEmpty() ? null : keys.entry(present.getFirst());
-                    over(write, () -> write.answer().conflicted(entry));
+                    complete(write, () -> write.answer().conflicted(entry));
                 }
             }
         }
     }
 
     /** One write that etcd does not take must not fail others: they are tried in halves. */
-    private void refused(Sender by, List<EtcdWrite> batch, Status status) {
+    private void refused(Sender via, List<EtcdWrite> batch, Status status) {
         boolean definite =
                 switch (status.getCode()) {
                     case INVALID_ARGUMENT, PERMISSION_DENIED -> true;
                     default -> false;
                 };
-        if (definite && batch.size() > 1 && by.isOpen()) {
+        if (definite && batch.size() > 1 && via.isOpen()) {
             int half = batch.size() / 2;
-            send(by, batch.subList(0, half));
-            send(by, batch.subList(half, batch.size()));
+            send(via, batch.subList(0, half));
+            send(via, batch.subList(half, batch.size()));
         } else {
             batch.forEach(each -> fail(each, EtcdReply.text(status)));
         }
@@ -192,11 +192,11 @@ final class EtcdWrites {
 
     private void fail(EtcdWrite write, String reason) {
         counters.failures.incrementAndGet();
-        over(write, () -> write.answer().failed(reason));
+        complete(write, () -> write.answer().failed(reason));
     }
 
     /** The first write of its key is over; the next one's turn is before the answer's effects. */
-    private void over(EtcdWrite write, Runnable answer) {
+    private void complete(EtcdWrite write, Runnable answer) {
         String key = write.write().key();
         Deque<EtcdWrite> queue = queue(key);
         queue.remove();
@@ -207,7 +207,7 @@ final class EtcdWrites {
             ready(next);
         }
         counters.waiting.decrementAndGet();
-        tell.accept(answer);
+        callbacks.accept(answer);
     }
 
     /** Fails what has waited since before this moment and is not under way. */

@@ -6,7 +6,7 @@ package io.rotamq.cluster;
  */
 final class FrameType {
     static final int HELLO = 1;
-    static final int BEAT = 2;
+    static final int HEARTBEAT = 2;
     static final int PLAIN = 16;
     static final int DIRECTED = 17;
     static final int ANSWER = 18;

@@ -35,7 +35,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     private final Transport transport;
     private final Server server;
     private final int port;
-    private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+    private final Map<String, PeerConnection> peers = new ConcurrentHashMap<>();
 
     /** Streams from nodes that nobody has named yet; each entry of the thread of its node. */
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
@@ -49,9 +49,9 @@ public final class GrpcLink implements Link, AutoCloseable {
     private GrpcLink(LinkSettings settings) throws IOException {
         this.settings = settings;
         this.transport = new Transport(settings);
-        Front front = new Front();
+        StreamAcceptor acceptor = new StreamAcceptor();
         try {
-            this.server = transport.listen(front::begin);
+            this.server = transport.listen(acceptor::begin);
         } catch (IOException | RuntimeException e) {
             transport.stop();
             throw e;
@@ -80,15 +80,16 @@ public final class GrpcLink implements Link, AutoCloseable {
 
     @Override
     public synchronized void connect(String node, long incarnation, String address) {
-        Listener told = listener;
-        if (told == null) {
+        Listener target = listener;
+        if (target == null) {
             throw new IllegalStateException("nobody listens");
         }
-        Peer before = peers.get(node);
+        PeerConnection before = peers.get(node);
         if (closed || before != null && before.is(incarnation, address)) {
             return;
         }
-        Peer peer = new Peer(hello(node, incarnation), address, settings, transport, told);
+        PeerConnection peer =
+                new PeerConnection(hello(node, incarnation), address, settings, transport, target);
         peers.put(node, peer);
         transport
                 .loop(node)
@@ -98,7 +99,7 @@ public final class GrpcLink implements Link, AutoCloseable {
                                 before.close("another process takes its place");
                             }
                             peer.start();
-                            adopt(peer);
+                            acceptWaiting(peer);
                         });
     }
 
@@ -114,17 +115,17 @@ public final class GrpcLink implements Link, AutoCloseable {
                 toIncarnation);
     }
 
-    private void adopt(Peer peer) {
-        Waiting guest = waiting.get(peer.node());
-        if (guest != null && peer.isProcess(guest.incarnation)) {
+    private void acceptWaiting(PeerConnection peer) {
+        Waiting pending = waiting.get(peer.node());
+        if (pending != null && peer.isProcess(pending.incarnation)) {
             waiting.remove(peer.node());
-            peer.adopt(guest.stream);
+            peer.accept(pending.stream);
         }
     }
 
     @Override
     public synchronized void disconnect(String node) {
-        Peer peer = peers.remove(node);
+        PeerConnection peer = peers.remove(node);
         if (peer != null) {
             transport.loop(node).execute(() -> peer.close("it is no peer any more"));
         }
@@ -132,19 +133,19 @@ public final class GrpcLink implements Link, AutoCloseable {
 
     @Override
     public Sent send(String node, Frame frame) {
-        Peer peer = peers.get(node);
+        PeerConnection peer = peers.get(node);
         return peer == null ? Sent.DOWN : peer.send(frame);
     }
 
     @Override
     public long silence(String node) {
-        Peer peer = peers.get(node);
+        PeerConnection peer = peers.get(node);
         return peer == null ? Long.MAX_VALUE : peer.silence();
     }
 
     @Override
     public long sinceCongested(String node) {
-        Peer peer = peers.get(node);
+        PeerConnection peer = peers.get(node);
         return peer == null ? Long.MAX_VALUE : peer.sinceCongested();
     }
 
@@ -160,7 +161,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     /** All peers as they are now, by name. */
     public List<PeerStatus> peers() {
         return peers.values().stream()
-                .map(Peer::status)
+                .map(PeerConnection::status)
                 .sorted(Comparator.comparing(PeerStatus::node))
                 .toList();
     }
@@ -180,7 +181,9 @@ public final class GrpcLink implements Link, AutoCloseable {
             closed = true;
         }
         CompletableFuture<?>[] flushed =
-                peers.values().stream().map(Peer::finish).toArray(CompletableFuture<?>[]::new);
+                peers.values().stream()
+                        .map(PeerConnection::finish)
+                        .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(flushed)
                 .completeOnTimeout(null, FLUSH_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
@@ -192,7 +195,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     }
 
     /** Receives streams: what gRPC calls. */
-    private final class Front implements IncomingStream.Reception {
+    private final class StreamAcceptor implements IncomingStream.Acceptor {
         ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
             IncomingStream stream = new IncomingStream(call, this, settings.timing());
             InboundActivity.onBytes(stream::bytesArrived);
@@ -200,9 +203,9 @@ public final class GrpcLink implements Link, AutoCloseable {
         }
 
         @Override
-        public @Nullable String objectionTo(Hello hello) {
+        public @Nullable String mismatch(Hello hello) {
             return hello(hello.node(), hello.incarnation())
-                    .objectionTo(hello, hello.node(), hello.incarnation());
+                    .mismatch(hello, hello.node(), hello.incarnation());
         }
 
         @Override
@@ -213,40 +216,42 @@ public final class GrpcLink implements Link, AutoCloseable {
         @Override
         public void arrived(IncomingStream stream, Hello hello) {
             String node = hello.node();
-            Peer peer = peers.get(node);
+            PeerConnection peer = peers.get(node);
             if (peer != null && peer.isProcess(hello.incarnation())) {
-                peer.adopt(stream);
+                peer.accept(stream);
                 return;
             }
             if (waiting.size() >= WAITING_LIMIT) {
                 stream.refuse("too many wait to be accepted");
                 return;
             }
-            Waiting guest = new Waiting(stream, hello.incarnation());
-            Waiting before = waiting.put(node, guest);
+            Waiting pending = new Waiting(stream, hello.incarnation());
+            Waiting before = waiting.put(node, pending);
             if (before != null) {
                 before.stream.refuse("another stream takes its place");
             }
             // Sooner than the other side loses its patience, so that it hears why.
             long millis = settings.timing().patience().toMillis() * 4 / 5;
-            transport.loop(node).schedule(() -> giveUp(node, guest), millis, TimeUnit.MILLISECONDS);
+            transport
+                    .loop(node)
+                    .schedule(() -> expire(node, pending), millis, TimeUnit.MILLISECONDS);
         }
 
-        private void giveUp(String node, Waiting guest) {
-            if (waiting.remove(node, guest)) {
-                Peer peer = peers.get(node);
-                guest.stream.refuse(
+        private void expire(String node, Waiting pending) {
+            if (waiting.remove(node, pending)) {
+                PeerConnection peer = peers.get(node);
+                pending.stream.refuse(
                         peer == null
                                 ? "it is not known to be a node of this cluster"
                                 : "process %d of it is not the one that is known"
-                                        .formatted(guest.incarnation));
+                                        .formatted(pending.incarnation));
             }
         }
 
         @Override
-        public void refused(String whom, String why) {
+        public void refused(String remote, String reason) {
             refused.increment();
-            LOG.warn("link: refused {}: {}", whom, why);
+            LOG.warn("link: refused {}: {}", remote, reason);
         }
     }
 }

@@ -59,7 +59,7 @@ record Hello(
      * @param from name of the node that it expects
      * @param process the process of that node that it expects
      */
-    @Nullable String objectionTo(Hello other, String from, long process) {
+    @Nullable String mismatch(Hello other, String from, long process) {
         if (!cluster.equals(other.cluster)) {
             return "it is of cluster %s, not of %s".formatted(other.cluster, cluster);
         }

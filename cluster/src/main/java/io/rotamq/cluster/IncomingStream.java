@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingStream extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
-    private final Reception reception;
+    private final Acceptor acceptor;
     private final long silenceNanos;
-    private final Vocabulary vocabulary = new Vocabulary();
+    private final StringCache strings = new StringCache();
 
     /** Of the connection's thread. */
     private @Nullable Hello hello;
 
     /** The connection's thread writes it, the peer's reads it. */
-    private volatile long heard;
+    private volatile long lastReceived;
 
     /** Set on the peer's thread before more is asked for. */
-    private volatile @Nullable Peer peer;
+    private volatile @Nullable PeerConnection peer;
 
     private volatile @Nullable EventLoop loop;
 
     /** The rest of the peer's thread. */
     private boolean ended;
 
-    private long beaten;
-    private long lastPeerBeat;
+    private long lastHeartbeatSent;
+    private long lastPeerHeartbeat;
 
     /** Where streams that have greeted go. */
-    interface Reception {
+    interface Acceptor {
         /** Why such a one is not wanted; null if it is. */
-        @Nullable String objectionTo(Hello hello);
+        @Nullable String mismatch(Hello hello);
 
         /** The thread of that node. */
         EventLoop loop(String node);
@@ -50,12 +50,12 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         void arrived(IncomingStream stream, Hello hello);
 
         /** Somebody was sent away. */
-        void refused(String whom, String why);
+        void refused(String remote, String reason);
     }
 
-    IncomingStream(ServerCall<byte[], byte[]> call, Reception reception, LinkTiming timing) {
+    IncomingStream(ServerCall<byte[], byte[]> call, Acceptor acceptor, LinkTiming timing) {
         this.call = call;
-        this.reception = reception;
+        this.acceptor = acceptor;
         this.silenceNanos = timing.silence().toNanos();
         call.request(1);
     }
@@ -63,33 +63,33 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     @Override
     public void onMessage(byte[] message) {
         long now = System.nanoTime();
-        Peer owner = peer;
+        PeerConnection owner = peer;
         if (owner == null) {
-            greet(message);
-        } else if (now - heard > silenceNanos) {
+            readHello(message);
+        } else if (now - lastReceived > silenceNanos) {
             // This process was stopped, or the network: the peer has given this stream up and told
             // its core so. What lay in buffers meanwhile must not be delivered after all.
             onLoop(() -> end("it was interrupted"));
         } else {
-            heard = now;
-            take(owner, message);
+            lastReceived = now;
+            decode(owner, message);
         }
     }
 
     /** Part of a batch is a sign of life too, but does not revive a stream that has timed out. */
     void bytesArrived() {
         long now = System.nanoTime();
-        if (now - heard <= silenceNanos) {
-            heard = now;
+        if (now - lastReceived <= silenceNanos) {
+            lastReceived = now;
         }
     }
 
     /** Whether the peer's heartbeats are held up behind its data. */
     boolean isCongested(long now) {
-        return now - lastPeerBeat > silenceNanos;
+        return now - lastPeerHeartbeat > silenceNanos;
     }
 
-    private void greet(byte[] message) {
+    private void readHello(byte[] message) {
         if (hello != null) {
             onLoop(() -> refuse("it speaks before it is asked"));
             return;
@@ -97,27 +97,27 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         try {
             Hello read = Hello.decode(message);
             hello = read;
-            String objection = reception.objectionTo(read);
-            if (objection == null) {
-                loop = reception.loop(read.node());
-                onLoop(() -> reception.arrived(this, read));
+            String mismatch = acceptor.mismatch(read);
+            if (mismatch == null) {
+                loop = acceptor.loop(read.node());
+                onLoop(() -> acceptor.arrived(this, read));
             } else {
-                refuse(objection);
+                refuse(mismatch);
             }
         } catch (BadFrameException e) {
             refuse(e.reason());
         }
     }
 
-    private void take(Peer owner, byte[] message) {
+    private void decode(PeerConnection owner, byte[] message) {
         List<Frame> frames = new ArrayList<>();
         long echo = 0;
         try {
-            WireReader in = new WireReader(message, vocabulary);
+            WireReader in = new WireReader(message, strings);
             while (in.hasNext()) {
                 int type = in.next();
-                if (type == FrameType.BEAT) {
-                    echo = Beat.read(in).time();
+                if (type == FrameType.HEARTBEAT) {
+                    echo = Heartbeat.read(in).time();
                     continue;
                 }
                 Frame frame = FrameDecoder.read(type, in);
@@ -136,7 +136,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         onLoop(() -> deliver(owner, frames, message.length, answered));
     }
 
-    private void deliver(Peer owner, List<Frame> frames, int bytes, long echo) {
+    private void deliver(PeerConnection owner, List<Frame> frames, int bytes, long echo) {
         if (ended) {
             return;
         }
@@ -144,17 +144,17 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             owner.counters.received(frames.size(), bytes);
             owner.received(frames);
         }
-        heard = System.nanoTime();
+        lastReceived = System.nanoTime();
         if (echo != 0) {
-            lastPeerBeat = heard;
-            beat(heard, echo);
+            lastPeerHeartbeat = lastReceived;
+            sendHeartbeat(lastReceived, echo);
         }
         call.request(1);
     }
 
     /** Milliseconds since anything came; any thread. */
     long silence() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard);
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReceived);
     }
 
     boolean isEnded() {
@@ -162,10 +162,10 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     }
 
     /** The peer takes this stream as its own. */
-    void accept(Peer owner, Hello answer) {
-        heard = System.nanoTime();
-        beaten = heard;
-        lastPeerBeat = heard;
+    void accept(PeerConnection owner, Hello answer) {
+        lastReceived = System.nanoTime();
+        lastHeartbeatSent = lastReceived;
+        lastPeerHeartbeat = lastReceived;
         peer = owner;
         call.sendHeaders(new Metadata());
         call.sendMessage(answer.encode());
@@ -174,16 +174,16 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
 
     /** Looks at the clock, now and then. */
     void tick(long now, LinkTiming timing) {
-        if (now - heard > silenceNanos) {
+        if (now - lastReceived > silenceNanos) {
             end("it is silent");
-        } else if (now - beaten >= timing.heartbeat().toNanos()) {
-            beat(now, 0);
+        } else if (now - lastHeartbeatSent >= timing.heartbeat().toNanos()) {
+            sendHeartbeat(now, 0);
         }
     }
 
-    private void beat(long now, long echo) {
-        beaten = now;
-        call.sendMessage(new Beat(0, echo).encode());
+    private void sendHeartbeat(long now, long echo) {
+        lastHeartbeatSent = now;
+        call.sendMessage(new Heartbeat(0, echo).encode());
     }
 
     @Override
@@ -192,7 +192,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     }
 
     private void complete() {
-        Peer owner = peer;
+        PeerConnection owner = peer;
         if (!ended && owner != null) {
             ended = true;
             call.close(Status.OK, new Metadata());
@@ -212,7 +212,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
         ended = true;
         close(reason);
-        Peer owner = peer;
+        PeerConnection owner = peer;
         if (owner != null) {
             owner.lost(this);
         }
@@ -225,7 +225,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
         ended = true;
         Hello known = hello;
-        reception.refused(known == null ? "a stranger" : "node " + known.node(), reason);
+        acceptor.refused(known == null ? "a stranger" : "node " + known.node(), reason);
         close(reason);
     }
 

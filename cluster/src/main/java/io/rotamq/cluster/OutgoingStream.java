@@ -30,15 +30,15 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingStream.class);
 
     /** A batch is sent when it has so many bytes, or when nothing more waits. */
-    private static final int BATCH = 64 << 10;
+    private static final int BATCH_BYTES = 64 << 10;
 
     /** gRPC takes batches until so many bytes have not reached the connection. */
-    private static final int READY_BELOW = 2 * BATCH;
+    private static final int READY_BELOW = 2 * BATCH_BYTES;
 
     /** After so many batches other streams of this thread have their turn. */
-    private static final int BATCHES_A_TURN = 16;
+    private static final int BATCHES_PER_TURN = 16;
 
-    private final Peer peer;
+    private final PeerConnection peer;
     private final EventLoop loop;
     private final ManagedChannel channel;
     private final ClientCall<byte[], byte[]> call;
@@ -46,16 +46,16 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private final MpscUnboundedArrayQueue<Frame> queue = new MpscUnboundedArrayQueue<>(1024);
     private final AtomicLong queued = new AtomicLong();
     private final AtomicBoolean woken = new AtomicBoolean();
-    private final WireWriter writer = new WireWriter(BATCH + (BATCH >> 1));
+    private final WireWriter writer = new WireWriter(BATCH_BYTES + (BATCH_BYTES >> 1));
     private final Runnable wakeUp = this::wake;
-    private final long begun = System.nanoTime();
-    private long heard = begun;
-    private long beaten = begun;
+    private final long startedAt = System.nanoTime();
+    private long lastReceived = startedAt;
+    private long lastHeartbeatSent = startedAt;
 
     /** When the latest heartbeat that the peer has echoed was sent. */
-    private long echoed;
+    private long lastEchoed;
 
-    private boolean greeted;
+    private boolean established;
     private boolean finishing;
 
     /** All was sent, and nothing more may be. */
@@ -63,7 +63,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
 
     private boolean ended;
 
-    OutgoingStream(Peer peer, EventLoop loop, ManagedChannel channel, long queueBytes) {
+    OutgoingStream(PeerConnection peer, EventLoop loop, ManagedChannel channel, long queueBytes) {
         this.peer = peer;
         this.loop = loop;
         this.channel = channel;
@@ -82,18 +82,18 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
 
     /** Any thread. What waits is counted before it is queued, so that the bound holds for all. */
     Sent send(Frame frame) {
-        long weight = FrameWeight.of(frame);
-        if (weight > Transport.LARGEST_BATCH) {
-            throw new IllegalArgumentException("a frame of " + weight + " bytes");
+        long size = FrameSize.of(frame);
+        if (size > Transport.LARGEST_BATCH) {
+            throw new IllegalArgumentException("a frame of " + size + " bytes");
         }
-        long before = queued.getAndAdd(weight);
-        if (before > 0 && before + weight > queueBytes) {
-            queued.addAndGet(-weight);
+        long before = queued.getAndAdd(size);
+        if (before > 0 && before + size > queueBytes) {
+            queued.addAndGet(-size);
             peer.counters.full.increment();
             return Sent.FULL;
         }
         queue.offer(frame);
-        if (before + weight >= Math.min(READY_BELOW, queueBytes / 2)) {
+        if (before + size >= Math.min(READY_BELOW, queueBytes / 2)) {
             wake();
         } else {
             EndOfTurn.defer(wakeUp);
@@ -120,7 +120,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private void pump() {
         // Before the queue is looked at: who comes later wakes this again.
         woken.set(false);
-        if (!greeted || complete || ended) {
+        if (!established || complete || ended) {
             return;
         }
         try {
@@ -133,10 +133,10 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
 
     private void sendBatches() {
         int batches = 0;
-        while (batches < BATCHES_A_TURN && call.isReady() && sendBatch()) {
+        while (batches < BATCHES_PER_TURN && call.isReady() && sendBatch()) {
             batches++;
         }
-        if (batches == BATCHES_A_TURN) {
+        if (batches == BATCHES_PER_TURN) {
             wake();
         } else if (finishing && queue.isEmpty()) {
             complete = true;
@@ -146,11 +146,11 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
 
     private boolean sendBatch() {
         int frames = 0;
-        long weight = 0;
+        long size = 0;
         Frame frame;
-        while (writer.size() < BATCH && (frame = queue.poll()) != null) {
+        while (writer.size() < BATCH_BYTES && (frame = queue.poll()) != null) {
             FrameEncoder.write(frame, writer);
-            weight += FrameWeight.of(frame);
+            size += FrameSize.of(frame);
             frames++;
         }
         if (frames == 0) {
@@ -158,25 +158,25 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         }
         peer.counters.sent(frames, writer.size());
         call.sendMessage(writer.take());
-        queued.addAndGet(-weight);
+        queued.addAndGet(-size);
         return true;
     }
 
     @Override
     public void onMessage(byte[] message) {
-        onLoop(() -> take(message));
+        onLoop(() -> receive(message));
     }
 
-    private void take(byte[] message) {
+    private void receive(byte[] message) {
         if (ended) {
             return;
         }
-        heard = System.nanoTime();
+        lastReceived = System.nanoTime();
         try {
-            if (greeted) {
-                readBeats(new WireReader(message));
+            if (established) {
+                readHeartbeats(new WireReader(message));
             } else {
-                greet(Hello.decode(message));
+                readHello(Hello.decode(message));
             }
             call.request(1);
         } catch (BadFrameException e) {
@@ -184,24 +184,24 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         }
     }
 
-    private void greet(Hello hello) {
-        String objection = peer.objectionTo(hello);
-        if (objection == null) {
-            greeted = true;
-            echoed = heard;
+    private void readHello(Hello hello) {
+        String mismatch = peer.mismatch(hello);
+        if (mismatch == null) {
+            established = true;
+            lastEchoed = lastReceived;
             peer.established(this);
         } else {
-            end(objection);
+            end(mismatch);
         }
     }
 
-    private void readBeats(WireReader in) throws BadFrameException {
+    private void readHeartbeats(WireReader in) throws BadFrameException {
         while (in.hasNext()) {
-            if (in.next() == FrameType.BEAT) {
-                long echo = Beat.read(in).echo();
+            if (in.next() == FrameType.HEARTBEAT) {
+                long echo = Heartbeat.read(in).echo();
                 if (echo != 0) {
-                    echoed = echo;
-                    peer.counters.roundTripNanos.set(heard - echo);
+                    lastEchoed = echo;
+                    peer.counters.roundTripNanos.set(lastReceived - echo);
                 }
             } else {
                 in.skip();
@@ -211,22 +211,24 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
 
     /** Looks at the clock, now and then. */
     void tick(long now, LinkTiming timing) {
-        if (!greeted) {
-            if (now - begun > timing.patience().toNanos()) {
+        if (!established) {
+            if (now - startedAt > timing.patience().toNanos()) {
                 end("it did not greet");
             }
-        } else if (now - heard > timing.silence().toNanos()) {
+        } else if (now - lastReceived > timing.silence().toNanos()) {
             end("it is silent");
-        } else if (!complete && now - beaten >= timing.heartbeat().toNanos() && call.isReady()) {
+        } else if (!complete
+                && now - lastHeartbeatSent >= timing.heartbeat().toNanos()
+                && call.isReady()) {
             // Not when it is not ready: then the peer hears what is on its way.
-            beaten = now;
-            call.sendMessage(new Beat(now == 0 ? 1 : now, 0).encode());
+            lastHeartbeatSent = now;
+            call.sendMessage(new Heartbeat(now == 0 ? 1 : now, 0).encode());
         }
     }
 
     /** Whether this node's heartbeats are held up behind its data. */
     boolean isCongested(long now, LinkTiming timing) {
-        return now - echoed > timing.silence().toNanos();
+        return now - lastEchoed > timing.silence().toNanos();
     }
 
     /** Sends what waits, then ends. */

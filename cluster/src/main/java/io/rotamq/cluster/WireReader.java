@@ -18,7 +18,7 @@ final class WireReader {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
-    private final Vocabulary vocabulary;
+    private final StringCache strings;
     private int at;
 
     /** End of what is read now: of a frame, or of the batch. */
@@ -26,12 +26,12 @@ final class WireReader {
 
     /** For the one message that is not like others. */
     WireReader(byte[] bytes) {
-        this(bytes, new Vocabulary());
+        this(bytes, new StringCache());
     }
 
-    WireReader(byte[] bytes, Vocabulary vocabulary) {
+    WireReader(byte[] bytes, StringCache strings) {
         this.bytes = bytes;
-        this.vocabulary = vocabulary;
+        this.strings = strings;
         this.end = bytes.length;
     }
 
@@ -43,7 +43,7 @@ final class WireReader {
     /** Enters the next frame; returns its type. */
     int next() throws BadFrameException {
         end = bytes.length;
-        need(WireWriter.HEADER);
+        require(WireWriter.HEADER);
         int length = (int) INT.get(bytes, at);
         at += Integer.BYTES;
         if (length < 1 || length > end - at) {
@@ -66,7 +66,7 @@ final class WireReader {
     }
 
     int u8() throws BadFrameException {
-        need(1);
+        require(1);
         return bytes[at++] & 0xFF;
     }
 
@@ -79,7 +79,7 @@ final class WireReader {
     }
 
     long u64() throws BadFrameException {
-        need(Long.BYTES);
+        require(Long.BYTES);
         long value = (long) LONG.get(bytes, at);
         at += Long.BYTES;
         return value;
@@ -123,20 +123,20 @@ final class WireReader {
     String text() throws BadFrameException {
         int length = count(1);
         at += length;
-        return vocabulary.text(bytes, at - length, length);
+        return strings.text(bytes, at - length, length);
     }
 
     TopicName topic() throws BadFrameException {
         int length = count(1);
         at += length;
-        TopicName topic = vocabulary.topic(bytes, at - length, length);
+        TopicName topic = strings.topic(bytes, at - length, length);
         if (topic == null) {
             throw new BadFrameException("not a topic name");
         }
         return topic;
     }
 
-    private void need(int more) throws BadFrameException {
+    private void require(int more) throws BadFrameException {
         if (end - at < more) {
             throw new BadFrameException("a frame ends too early");
         }

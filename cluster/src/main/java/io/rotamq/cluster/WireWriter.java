@@ -17,7 +17,7 @@ final class WireWriter {
     static final int HEADER = Integer.BYTES + 1;
 
     /** More than this is not kept for the next batch. */
-    private static final int KEPT = 1 << 20;
+    private static final int RETAINED_CAPACITY = 1 << 20;
 
     private static final int SLOTS = 512;
     private static final int LONGEST_TEXT = 128;
@@ -48,14 +48,14 @@ final class WireWriter {
     byte[] take() {
         byte[] taken = Arrays.copyOf(bytes, end);
         end = 0;
-        if (bytes.length > KEPT) {
-            bytes = new byte[KEPT];
+        if (bytes.length > RETAINED_CAPACITY) {
+            bytes = new byte[RETAINED_CAPACITY];
         }
         return taken;
     }
 
     WireWriter begin(int type) {
-        need(HEADER);
+        ensureCapacity(HEADER);
         start = end;
         bytes[end + Integer.BYTES] = (byte) type;
         end += HEADER;
@@ -68,7 +68,7 @@ final class WireWriter {
     }
 
     WireWriter u8(int value) {
-        need(1);
+        ensureCapacity(1);
         bytes[end++] = (byte) value;
         return this;
     }
@@ -78,7 +78,7 @@ final class WireWriter {
     }
 
     WireWriter u64(long value) {
-        need(Long.BYTES);
+        ensureCapacity(Long.BYTES);
         LONG.set(bytes, end, value);
         end += Long.BYTES;
         return this;
@@ -86,7 +86,7 @@ final class WireWriter {
 
     /** Seven bits in each byte, the lowest first; any value, though negative ones take ten. */
     WireWriter varint(long value) {
-        need(10);
+        ensureCapacity(10);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             bytes[end++] = (byte) (rest & 0x7F | 0x80);
@@ -103,7 +103,7 @@ final class WireWriter {
 
     WireWriter blob(byte[] value) {
         varint(value.length);
-        need(value.length);
+        ensureCapacity(value.length);
         System.arraycopy(value, 0, bytes, end, value.length);
         end += value.length;
         return this;
@@ -111,7 +111,7 @@ final class WireWriter {
 
     WireWriter topic(TopicName topic) {
         varint(topic.length());
-        need(topic.length());
+        ensureCapacity(topic.length());
         topic.copyTo(bytes, end);
         end += topic.length();
         return this;
@@ -131,7 +131,7 @@ final class WireWriter {
         return blob(utf8);
     }
 
-    private void need(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - end < more) {
             long wanted = Math.max((long) end + more, 2L * bytes.length);
             bytes = Arrays.copyOf(bytes, (int) Math.min(wanted, Integer.MAX_VALUE - 8));

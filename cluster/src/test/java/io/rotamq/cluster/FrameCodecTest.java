@@ -210,13 +210,13 @@ class FrameCodecTest {
     void weighsAboutWhatItWrites() {
         for (int seed = 0; seed < 2000; seed++) {
             Frame frame = new Frames(new Random(seed), 30).any();
-            long weight = FrameWeight.of(frame);
+            long weight = FrameSize.of(frame);
             int bytes = encode(frame).length;
             // Longer texts have more bytes than letters.
             assertThat(weight).as("seed %d", seed).isGreaterThan(bytes / 3);
-            assertThat(FrameWeight.of(frame)).isEqualTo(weight);
+            assertThat(FrameSize.of(frame)).isEqualTo(weight);
         }
-        assertThat(FrameWeight.of(Frames.directed(1, 10_000))).isBetween(10_000L, 10_300L);
+        assertThat(FrameSize.of(Frames.directed(1, 10_000))).isBetween(10_000L, 10_300L);
     }
 
     @Test
@@ -242,7 +242,7 @@ class FrameCodecTest {
     }
 
     private static @Nullable String objection(Hello mine, Hello other) {
-        return mine.objectionTo(other, "b", 6);
+        return mine.mismatch(other, "b", 6);
     }
 
     private static byte[] encode(Frame frame) {

@@ -34,7 +34,7 @@ final class LinkFigures {
 
     private static void codec(int count, Frame frame, String name) {
         WireWriter out = new WireWriter(1 << 17);
-        Vocabulary vocabulary = new Vocabulary();
+        StringCache vocabulary = new StringCache();
         long cpu = SYSTEM.getProcessCpuTime();
         long begin = System.nanoTime();
         long check = 0;
@@ -48,7 +48,7 @@ final class LinkFigures {
         report("codec alone, " + name + (check == 0 ? "!" : ""), count, begin, cpu);
     }
 
-    private static long decode(byte[] batch, Vocabulary vocabulary) {
+    private static long decode(byte[] batch, StringCache vocabulary) {
         long check = 0;
         try {
             WireReader in = new WireReader(batch, vocabulary);

@@ -175,17 +175,17 @@ class StrangerTest {
     @Test
     void answersEachBeatAndBeatsByItself() throws Exception {
         RawStream stream = new RawStream().greet();
-        stream.send(new Beat(12345, 0).encode());
+        stream.send(new Heartbeat(12345, 0).encode());
         long echo = 0;
         for (int i = 0; i < 3 && echo == 0; i++) {
             WireReader in = new WireReader(stream.answer());
-            assertThat(in.next()).isEqualTo(FrameType.BEAT);
-            echo = Beat.read(in).echo();
+            assertThat(in.next()).isEqualTo(FrameType.HEARTBEAT);
+            echo = Heartbeat.read(in).echo();
         }
         assertThat(echo).isEqualTo(12345);
         WireReader in = new WireReader(stream.answer());
-        assertThat(in.next()).isEqualTo(FrameType.BEAT);
-        assertThat(Beat.read(in)).isEqualTo(new Beat(0, 0));
+        assertThat(in.next()).isEqualTo(FrameType.HEARTBEAT);
+        assertThat(Heartbeat.read(in)).isEqualTo(new Heartbeat(0, 0));
     }
 
     private static byte[] frame(Frame frame) {

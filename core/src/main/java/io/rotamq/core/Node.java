@@ -3,14 +3,14 @@ package io.rotamq.core;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.LocalNode;
 import io.rotamq.core.durable.Numbers;
 import io.rotamq.core.latency.Histogram;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.lifecycle.SessionDirectory;
-import io.rotamq.core.link.Identities;
+import io.rotamq.core.link.MessageIds;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.memory.MemoryReclaimer;
 import io.rotamq.core.migration.MigrationRouter;
@@ -139,7 +139,7 @@ public final class Node {
 
     private static Rulebook rulebook(Cluster joined, ClusterPorts others) {
         Rulebook agreed = new Rulebook(others.node(), others.registry());
-        joined.ruleFacts(agreed);
+        joined.ruleListener(agreed);
         return agreed;
     }
 
@@ -160,15 +160,15 @@ public final class Node {
     /** Joins the cluster, if configured; after {@link #recover}, once the shards run. */
     public void joinCluster() {
         if (cluster != null) {
-            cluster.begin();
+            cluster.start();
         }
     }
 
     /** For the messages of a shard; null on a standalone node. */
-    @Nullable Identities identities(int shard) {
+    @Nullable MessageIds identities(int shard) {
         return cluster == null
                 ? null
-                : Identities.of(cluster.ports().node(), cluster.ports().incarnation(), shard);
+                : MessageIds.of(cluster.ports().node(), cluster.ports().incarnation(), shard);
     }
 
     /** The latest identity of each message series seen by this node's plain subscribers. */
@@ -247,8 +247,8 @@ public final class Node {
         }
 
         @Override
-        public Crossing crossing(int shard) {
-            return Objects.requireNonNull(shards[shard].crossing());
+        public ClusterShard crossing(int shard) {
+            return Objects.requireNonNull(shards[shard].clusterShard());
         }
     }
 
@@ -406,7 +406,7 @@ public final class Node {
             for (int i = 0; i < roster.size(); i++) {
                 Member member = Member.of(roster.member(i));
                 if (member.recipient().isLocal()) {
-                    shards[member.recipient().shard()].post(new Task.Reconsider(member));
+                    shards[member.recipient().shard()].post(new Task.RulesChanged(member));
                 }
             }
         }

@@ -2,7 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.connection.ConnectHandler;
 import io.rotamq.core.connection.Connections;
 import io.rotamq.core.connection.SubscribeHandler;
@@ -78,7 +78,7 @@ public final class Shard {
     private final Connections connections;
 
     /** Null on a standalone node. */
-    private final @Nullable Crossing crossing;
+    private final @Nullable ClusterShard clusterShard;
 
     private long nextMaintenance;
     private long batchTime = -1;
@@ -94,7 +94,7 @@ public final class Shard {
         this.mailbox = new Mailbox(ports.waker(), index);
         this.port = new ShardPort(this, node, throttled);
         this.storage = new ShardStorage(openArchive(ports.store()));
-        this.crossing = cluster == null ? null : new Crossing(port, cluster);
+        this.clusterShard = cluster == null ? null : new ClusterShard(port, cluster);
         boolean merge = node.settings().protocol().mergeOverlaps();
         this.plain = new PlainRoutes(routes, index, merge, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, node.memory(), seed + index);
@@ -135,7 +135,7 @@ public final class Shard {
                 new StreamMatcher(node.streams()),
                 new Admission(dispatcher, node.memory(), storage, port),
                 new Persistence(storage.archive(), port, retained),
-                new FanOut(loop, port, plain, dispatcher, crossing));
+                new FanOut(loop, port, plain, dispatcher, clusterShard));
     }
 
     private Connections newConnections(Ports ports) {
@@ -214,8 +214,8 @@ public final class Shard {
     public void tick() {
         long now = now();
         timers.run(now);
-        if (crossing != null) {
-            crossing.tick(now);
+        if (clusterShard != null) {
+            clusterShard.tick(now);
         }
         if (now >= nextMaintenance) {
             nextMaintenance = now + MAINTENANCE_MILLIS;
@@ -263,11 +263,11 @@ public final class Shard {
      */
     public boolean handOver() {
         MigrationRouter migration = node.migration();
-        if (migration == null || crossing == null) {
+        if (migration == null || clusterShard == null) {
             return true;
         }
         boolean sessionsMoved = migration.shard(index).handOver();
-        return crossing.retire(crossing.leave() && sessionsMoved);
+        return clusterShard.retire(clusterShard.leave() && sessionsMoved);
     }
 
     /** The number of connections, including those that have sent no CONNECT. */
@@ -328,8 +328,8 @@ public final class Shard {
         return plain;
     }
 
-    @Nullable Crossing crossing() {
-        return crossing;
+    @Nullable ClusterShard clusterShard() {
+        return clusterShard;
     }
 
     MessageSequence sequence() {
@@ -374,7 +374,7 @@ public final class Shard {
 
     MigrationRouter.Participant migrationParticipant() {
         return new MigrationRouter.Participant(
-                loop, lifecycle, snapshots(), Objects.requireNonNull(crossing));
+                loop, lifecycle, snapshots(), Objects.requireNonNull(clusterShard));
     }
 
     void submit(Publish publish, Publisher publisher, SessionlessPublish.Callback callback) {
@@ -389,7 +389,7 @@ public final class Shard {
 
         @Override
         public void landed(Journal.Flight flight) {
-            mailbox.post(new Task.Landed(flight));
+            mailbox.post(new Task.BatchCompleted(flight));
         }
     }
 

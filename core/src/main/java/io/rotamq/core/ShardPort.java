@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
@@ -104,7 +104,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     public void awaits(Session session, Stored stored) {
         awaiting.add(session);
         if (!stored.isAwaitedBy(shard.index())) {
-            shard.post(new Task.Confirmed(stored));
+            shard.post(new Task.Committed(stored));
         }
     }
 
@@ -130,7 +130,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         List<Session> waiting = List.copyOf(awaiting);
         awaiting.clear();
         waiting.forEach(Session::proceed);
-        if (shard.crossing() != null) {
+        if (shard.clusterShard() != null) {
             crossing().confirmed();
         }
     }
@@ -183,13 +183,13 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
         shard.send(member.recipient().shard(), new Task.Unclaim(member, epoch));
     }
 
-    private Crossing crossing() {
-        return Objects.requireNonNull(shard.crossing());
+    private ClusterShard crossing() {
+        return Objects.requireNonNull(shard.clusterShard());
     }
 
     @Override
     public void hasRoom(Session session) {
-        crossing().hasRoom(session);
+        crossing().windowReopened(session);
     }
 
     @Override
@@ -206,7 +206,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void plain(Message message, Taken taken) {
+    public void deliverPlain(Message message, PlainCallback taken) {
         shard.pipeline().publishForwarded(message, taken);
     }
 
@@ -240,7 +240,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void handOver() {
+    public void flushJournal() {
         shard.flush();
     }
 
@@ -261,12 +261,12 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     @Override
     public void taken(Offer offer) {
         Session holder = (Session) offer.holder();
-        shard.send(holder.shard(), new Task.Taken(holder, offer));
+        shard.send(holder.shard(), new Task.TakenOver(holder, offer));
     }
 
     @Override
     public void relieved(Brake brake) {
-        Task relieved = new Task.Relieved(brake);
+        Task relieved = new Task.ResumePublishers(brake);
         for (int i = 0; i < node.shards(); i++) {
             shard.send(i, relieved);
         }
@@ -312,7 +312,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     public void over(Hold hold) {
         Group group = hold.group();
         if (group.owner() != shard.index() || !shard.groupOwner().releases(hold)) {
-            shard.signal(group.owner(), new Task.Release(hold));
+            shard.signal(group.owner(), new Task.Unlock(hold));
         }
     }
 
@@ -326,19 +326,19 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
             // What the session gives back does not pass the mailbox either.
             shard.groupOwner().keyHolds().adopt(hold);
         } else {
-            shard.send(group.owner(), new Task.Adopt(hold));
+            shard.send(group.owner(), new Task.AdoptLock(hold));
         }
         return hold;
     }
 
     @Override
     public void depart(Hold hold) {
-        shard.send(hold.group().owner(), new Task.Depart(hold));
+        shard.send(hold.group().owner(), new Task.LockMigrated(hold));
     }
 
     @Override
     public void freed(Group group, long identity) {
-        crossing().lanes().freed(group, identity);
+        crossing().keyQueues().sendUnlock(group, identity);
     }
 
     @Override
@@ -373,13 +373,13 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
 
     @Override
     public void completeLater(PendingCommit commit) {
-        shard.post(new Task.Handed(commit));
+        shard.post(new Task.RecordsSubmitted(commit));
     }
 
     @Override
     public void committed(Stored stored) {
         for (long rest = stored.confirm(); rest != 0; rest &= rest - 1) {
-            shard.send(Long.numberOfTrailingZeros(rest), new Task.Confirmed(stored));
+            shard.send(Long.numberOfTrailingZeros(rest), new Task.Committed(stored));
         }
     }
 
@@ -425,17 +425,17 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
                 member.drainBegins();
                 groups().serve(member);
             }
-            case Task.Release(var hold) -> groups().release(hold);
-            case Task.Adopt(var hold) -> groups().keyHolds().adopt(hold);
-            case Task.Depart(var hold) -> groups().keyHolds().depart(hold);
-            case Task.Reconsider(var member) -> sessionOf(member).reconsider(member);
-            case Task.Taken(var holder, var offer) -> holder.taken(offer);
-            case Task.Relieved(var brake) -> throttled.relieved(brake);
+            case Task.Unlock(var hold) -> groups().release(hold);
+            case Task.AdoptLock(var hold) -> groups().keyHolds().adopt(hold);
+            case Task.LockMigrated(var hold) -> groups().keyHolds().depart(hold);
+            case Task.RulesChanged(var member) -> sessionOf(member).reconsider(member);
+            case Task.TakenOver(var holder, var offer) -> holder.taken(offer);
+            case Task.ResumePublishers(var brake) -> throttled.relieved(brake);
             case Task.Kick(var clientId) -> shard.lifecycle().kick(clientId);
             case Task.Run(var action) -> action.run();
-            case Task.Landed(var flight) -> flight.settle();
-            case Task.Handed(var commit) -> commit.complete();
-            case Task.Confirmed(var _) -> confirmed();
+            case Task.BatchCompleted(var flight) -> flight.settle();
+            case Task.RecordsSubmitted(var commit) -> commit.complete();
+            case Task.Committed(var _) -> confirmed();
         }
     }
 

@@ -50,34 +50,34 @@ sealed interface Task {
     record Serve(Member member) implements Task {}
 
     /** Unlocks the routing key of a delivery that has ended. */
-    record Release(Hold hold) implements Task {}
+    record Unlock(Hold hold) implements Task {}
 
     /** Locks the routing key of a delivery that began on another node. */
-    record Adopt(Hold hold) implements Task {}
+    record AdoptLock(Hold hold) implements Task {}
 
     /** Marks a key lock as remote, because its delivery has migrated to another node. */
-    record Depart(Hold hold) implements Task {}
+    record LockMigrated(Hold hold) implements Task {}
 
     /** Applies changed group rules to a member whose client may be offline. */
-    record Reconsider(Member member) implements Task {}
+    record RulesChanged(Member member) implements Task {}
 
     /** Another member has taken over a message that a member on this shard had not acknowledged. */
-    record Taken(Session holder, Offer offer) implements Task {}
+    record TakenOver(Session holder, Offer offer) implements Task {}
 
     /** Resumes the publishers that this back-pressure had throttled. */
-    record Relieved(Brake brake) implements Task {}
+    record ResumePublishers(Brake brake) implements Task {}
 
     /** An operator removes a session. */
     record Kick(String clientId) implements Task {}
 
     /** The store has reported the outcome of one of this shard's batches. */
-    record Landed(Journal.Flight flight) implements Task {}
+    record BatchCompleted(Journal.Flight flight) implements Task {}
 
     /** Every shard has submitted its records of a message that was published on this shard. */
-    record Handed(PendingCommit commit) implements Task {}
+    record RecordsSubmitted(PendingCommit commit) implements Task {}
 
     /** A message is committed, so the deliveries that wait for it can proceed. */
-    record Confirmed(Stored stored) implements Task {}
+    record Committed(Stored stored) implements Task {}
 
     /** Runs an action on the shard's event loop. */
     record Run(Runnable action) implements Task {}

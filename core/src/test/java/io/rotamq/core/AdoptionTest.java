@@ -7,8 +7,8 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.registry.Keys;
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import java.util.Random;
@@ -226,7 +226,8 @@ class AdoptionTest {
         world.box("n1").node.kick("device");
         world.pass(100);
 
-        assertThat(world.registries.values()).doesNotContainKey(new Keys.OfOwner("device").text());
+        assertThat(world.registries.values())
+                .doesNotContainKey(new RegistryKey.OfOwner("device").text());
     }
 
     @Test
@@ -281,7 +282,7 @@ class AdoptionTest {
         start(seed);
         Random random = new Random(seed * 7_919);
         int qos = 1 + (int) (seed % 2);
-        String owner = Responsible.of(GROUP, NODES);
+        String owner = RendezvousHash.owner(GROUP, NODES);
         List<String> others = NODES.stream().filter(node -> !node.equals(owner)).toList();
         ClusterClient worker =
                 connect(others.get(random.nextInt(8) % 2), "worker").subscribe(GROUP, qos);

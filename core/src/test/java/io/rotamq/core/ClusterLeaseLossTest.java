@@ -7,8 +7,8 @@ import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ class ClusterLeaseLossTest {
 
     private List<String> memberRecords() {
         return world.registries.values().keySet().stream()
-                .filter(key -> Keys.parse(key) instanceof Keys.OfMember)
+                .filter(key -> RegistryKey.parse(key) instanceof RegistryKey.OfMember)
                 .toList();
     }
 
@@ -180,7 +180,7 @@ class ClusterLeaseLossTest {
         ClusterClient plain = subscriber("n2", "plain", "t", 0);
         world.box("n1")
                 .registry
-                .write(Write.remove(new Keys.OfRoute("n2", "t").text()), new Outcome());
+                .write(Write.remove(new RegistryKey.OfRoute("n2", "t").text()), new Outcome());
         world.pass(2_000);
         publish("1");
         assertThat(plain.news()).containsExactly("1");

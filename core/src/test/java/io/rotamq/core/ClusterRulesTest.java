@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterRulesTest {
     private static final List<StrategyName> SOME =
             List.of(StrategyName.RANDOM, StrategyName.STICKY, StrategyName.LOCAL);
-    private static final String MARK = new Keys.OfRules().text();
+    private static final String MARK = new RegistryKey.OfRules().text();
 
     /** What became of changes. */
     private final List<String> outcomes = new ArrayList<>();

@@ -6,12 +6,12 @@ import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
 import io.rotamq.core.cluster.SimRegistry;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ class ClusterSizeTest {
     }
 
     private static String key(int number) {
-        return new Keys.OfNode("other-" + number).text();
+        return new RegistryKey.OfNode("other-" + number).text();
     }
 
     private void write(Write write) {

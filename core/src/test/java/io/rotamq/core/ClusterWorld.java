@@ -185,7 +185,7 @@ public final class ClusterWorld {
         public int open() {
             int open = 0;
             for (int i = 0; i < shards; i++) {
-                open += Objects.requireNonNull(node.shard(i).crossing()).open();
+                open += Objects.requireNonNull(node.shard(i).clusterShard()).inFlight();
             }
             return open;
         }

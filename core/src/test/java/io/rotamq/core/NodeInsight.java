@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
-import io.rotamq.core.cluster.Crossing;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -25,8 +25,8 @@ public final class NodeInsight {
     public static int open(Node node) {
         int open = 0;
         for (int i = 0; i < node.shards(); i++) {
-            Crossing crossing = node.shard(i).crossing();
-            open += crossing == null ? 0 : crossing.open();
+            ClusterShard crossing = node.shard(i).clusterShard();
+            open += crossing == null ? 0 : crossing.inFlight();
             MigrationRouter moving = node.migration();
             open += moving == null ? 0 : moving.shard(i).forwardedInFlight();
         }

@@ -3,7 +3,7 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.KeyLedger;
@@ -69,7 +69,8 @@ class KeyScenariosTest {
     }
 
     private static boolean isKeptByN3(String root) {
-        return Responsible.of("$share/g/" + root + "/+", List.of("N1", "N2", "N3")).equals("N3");
+        return RendezvousHash.owner("$share/g/" + root + "/+", List.of("N1", "N2", "N3"))
+                .equals("N3");
     }
 
     @Test

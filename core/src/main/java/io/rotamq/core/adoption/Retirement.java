@@ -1,7 +1,7 @@
 package io.rotamq.core.adoption;
 
 import io.rotamq.core.link.Channels;
-import io.rotamq.core.registry.Announcements;
+import io.rotamq.core.registry.RegistryAnnouncer;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public final class Retirement {
     private final Channels channels;
-    private final Announcements announcements;
+    private final RegistryAnnouncer announcements;
     private final Host host;
     private final BitSet emptyShards = new BitSet();
     private final Set<String> granted = new HashSet<>();
@@ -38,7 +38,8 @@ public final class Retirement {
         void afterCommits(Runnable action);
     }
 
-    public Retirement(Channels channels, Announcements announcements, Host host, long incarnation) {
+    public Retirement(
+            Channels channels, RegistryAnnouncer announcements, Host host, long incarnation) {
         this.channels = channels;
         this.announcements = announcements;
         this.host = host;

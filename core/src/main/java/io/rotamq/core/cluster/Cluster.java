@@ -3,12 +3,12 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.adoption.PersistentRoutes;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.Announcements;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RegistryAnnouncer;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.session.Routes.Announcer;
 import io.rotamq.core.share.Group;
@@ -36,16 +36,16 @@ public final class Cluster {
     private final Channels channels;
     private final LocalNode node;
     private final Peers peers = new Peers();
-    private final Neighbours neighbours;
-    private final Index index;
+    private final RemoteRoutes remoteRoutes;
+    private final MembershipIndex index;
     private final ReplicatedNodes replicated;
     final PersistentRoutes persistentRoutes;
-    private final Announcements announcements;
+    private final RegistryAnnouncer announcements;
     private final RetainedReplication retained;
-    private @Nullable SessionFrames sessionFrames;
-    private @Nullable OwnerFacts ownerFacts;
-    private RuleFacts ruleFacts = RuleFacts.NOBODY;
-    private RuleFacts streamFacts = RuleFacts.NOBODY;
+    private @Nullable SessionListener sessionListener;
+    private @Nullable OwnerListener ownerListener;
+    private RecordListener ruleListener = RecordListener.NONE;
+    private RecordListener streamListener = RecordListener.NONE;
 
     /** Of the first shard. */
     private long nextProbe;
@@ -56,7 +56,7 @@ public final class Cluster {
     private volatile @Nullable String outdated = "nothing was heard yet";
 
     /** Of the registry, as far as routes and groups obey it. */
-    private volatile long obeyed;
+    private volatile long appliedRevision;
 
     /** Whether the node is being stopped. */
     private volatile boolean leaving;
@@ -67,52 +67,54 @@ public final class Cluster {
         this.node = node;
         this.leaving = !ports.adopter().isEmpty();
         this.persistentRoutes = new PersistentRoutes(ports.incarnation());
-        this.neighbours = new Neighbours(node, peers, ports.link(), persistentRoutes, this::dead);
+        this.remoteRoutes =
+                new RemoteRoutes(node, peers, ports.link(), persistentRoutes, this::peerLost);
         this.index =
-                new Index(
+                new MembershipIndex(
                         ports,
                         peers,
-                        neighbours,
+                        remoteRoutes,
                         new PlaceholderMembers(node, ports, this::sessionExists));
         this.announcements =
-                new Announcements(ports.node(), ports.registry(), ports.settings().replicated());
+                new RegistryAnnouncer(
+                        ports.node(), ports.registry(), ports.settings().replicated());
         this.replicated = new ReplicatedNodes(this, node, peers, announcements);
         node.routes().laneKeeper(this::attend);
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
     }
 
-    /** Who takes frames about sessions; before {@link #begin}. */
-    public void sessionFrames(SessionFrames taker) {
-        sessionFrames = taker;
+    /** Who takes frames about sessions; before {@link #start}. */
+    public void sessionListener(SessionListener listener) {
+        sessionListener = listener;
     }
 
-    /** Who hears of owners of sessions; before {@link #begin}. */
-    public void ownerFacts(OwnerFacts hearer) {
-        ownerFacts = hearer;
+    /** Who hears of owners of sessions; before {@link #start}. */
+    public void ownerListener(OwnerListener listener) {
+        ownerListener = listener;
     }
 
-    /** Who hears of rules of groups; before {@link #begin}. */
-    public void ruleFacts(RuleFacts hearer) {
-        ruleFacts = hearer;
+    /** Who hears of rules of groups; before {@link #start}. */
+    public void ruleListener(RecordListener listener) {
+        ruleListener = listener;
     }
 
-    /** Gives streams every entry and change of the registry; before {@link #begin}. */
-    public void streamFacts(RuleFacts listener) {
-        streamFacts = listener;
+    /** Gives streams every entry and change of the registry; before {@link #start}. */
+    public void streamListener(RecordListener listener) {
+        streamListener = listener;
     }
 
     /**
-     * Who is told, on the registry's thread, of a node that is one too many; before {@link #begin}.
+     * Who is told, on the registry's thread, of a node that is one too many; before {@link #start}.
      */
-    public void beyond(Consumer<String> hearer) {
-        neighbours.beyond(hearer);
+    public void beyond(Consumer<String> listener) {
+        remoteRoutes.onSlotsExhausted(listener);
     }
 
     /** Listens to the others, and tells them that this node is there. */
-    public void begin() {
-        ports.link().listen(new Hearing(this, node, index, neighbours, sessionFrames));
+    public void start() {
+        ports.link().listen(new FrameDispatcher(this, node, index, remoteRoutes, sessionListener));
         ports.registry().watch(new Watching());
-        announcements.begin(ports.record());
+        announcements.start(ports.record());
     }
 
     public ClusterPorts ports() {
@@ -146,10 +148,10 @@ public final class Cluster {
         return announcements.refusal(clientId, filter);
     }
 
-    private boolean sessionExists(Keys.OfMember member) {
+    private boolean sessionExists(RegistryKey.OfMember member) {
         return replicated.contains(member.node())
-                || (ownerFacts != null
-                        && member.node().equals(ownerFacts.ownerNode(member.clientId())));
+                || (ownerListener != null
+                        && member.node().equals(ownerListener.ownerNode(member.clientId())));
     }
 
     /** Whether there is another process of that name that registered itself. */
@@ -188,30 +190,30 @@ public final class Cluster {
     }
 
     /** The revision by which the registry has all that this node is known to have announced. */
-    public long announced() {
+    public long announcedRevision() {
         return announcements.revision();
     }
 
     /** Whether routes and groups obey that revision of the registry. */
-    public boolean knows(long revision) {
-        return obeyed >= revision;
+    public boolean hasApplied(long revision) {
+        return appliedRevision >= revision;
     }
 
     /** The latest revision that routes and groups reflect. */
     public long revision() {
-        return obeyed;
+        return appliedRevision;
     }
 
     /**
      * Tells the identity of the latest message for plain subscribers of each series of each peer.
      */
     public void forEachLatest(LongConsumer sink) {
-        peers.all().forEach(peer -> peer.arrived.forEachLatest(sink));
+        peers.all().forEach(peer -> peer.received.forEachLatest(sink));
     }
 
     /** The other nodes that can take over what this one has, by name. */
-    public List<String> heirs() {
-        return lasting().stream().filter(this::isReachable).toList();
+    public List<String> successors() {
+        return stayingNodes().stream().filter(this::isReachable).toList();
     }
 
     /** Whether the registry has told of the others yet. */
@@ -232,16 +234,16 @@ public final class Cluster {
                 peers.snapshot(),
                 index.size(),
                 announcements.size(),
-                announcements.unheld(),
+                announcements.unconfirmed(),
                 announcements.writes(),
                 outdated);
     }
 
     /** This node and the others, by name, but for those that are being stopped. */
-    List<String> lasting() {
+    List<String> stayingNodes() {
         List<String> names = new ArrayList<>();
         for (Peer peer : peers.all()) {
-            if (peer.isLasting()) {
+            if (peer.isStaying()) {
                 names.add(peer.name());
             }
         }
@@ -257,8 +259,8 @@ public final class Cluster {
         if (!heard) {
             return null;
         }
-        List<String> candidates = lasting();
-        return candidates.isEmpty() ? ports.node() : Responsible.of(group, candidates);
+        List<String> candidates = stayingNodes();
+        return candidates.isEmpty() ? ports.node() : RendezvousHash.owner(group, candidates);
     }
 
     Peer known(String node) {
@@ -275,13 +277,13 @@ public final class Cluster {
         if (!leaving) {
             leaving = true;
             tellLeaving();
-            onEveryShard(crossing -> crossing.lanes().reconsider(false));
+            onEveryShard(crossing -> crossing.keyQueues().reassignAll(false));
         }
     }
 
     /** Whether no other node is there to stay, reachable just now or not. */
     public boolean isLast() {
-        return peers.all().stream().noneMatch(Peer::isLasting);
+        return peers.all().stream().noneMatch(Peer::isStaying);
     }
 
     boolean isLeaving() {
@@ -321,32 +323,32 @@ public final class Cluster {
         }
         announcements.tick(now);
         index.tick(now, !heard || isOutdated());
-        ruleFacts.tick(now);
-        peers.all().forEach(peer -> peer.answerOwed(ports.link()));
-        peers.all().forEach(neighbours::resume);
+        ruleListener.tick(now);
+        peers.all().forEach(peer -> peer.retryAnswers(ports.link()));
+        peers.all().forEach(remoteRoutes::resume);
         if (now >= nextProbe) {
             nextProbe = now + ports.settings().answerTimeout();
-            peers.all().forEach(neighbours::probe);
+            peers.all().forEach(remoteRoutes::probe);
         }
     }
 
-    void onEveryShard(Consumer<Crossing> action) {
+    void onEveryShard(Consumer<ClusterShard> action) {
         for (int i = 0; i < node.shards(); i++) {
-            Crossing crossing = node.crossing(i);
+            ClusterShard crossing = node.crossing(i);
             node.execute(i, () -> action.accept(crossing));
         }
     }
 
     /** Any thread. */
     private void attend(Group group) {
-        Crossing crossing = node.crossing(group.owner());
-        node.execute(group.owner(), () -> crossing.lanes().attend(group));
+        ClusterShard crossing = node.crossing(group.owner());
+        node.execute(group.owner(), () -> crossing.keyQueues().manage(group));
     }
 
-    private void dead(Peer peer) {
-        onEveryShard(crossing -> crossing.dead(peer));
-        if (sessionFrames != null) {
-            sessionFrames.dead(peer.name());
+    private void peerLost(Peer peer) {
+        onEveryShard(crossing -> crossing.peerLost(peer));
+        if (sessionListener != null) {
+            sessionListener.peerLost(peer.name());
         }
     }
 
@@ -372,64 +374,64 @@ public final class Cluster {
         @Override
         public void snapshot(List<Entry> entries, long revision) {
             outdated = null;
-            index.snapshot(entries, revision < obeyed);
-            if (revision < obeyed) {
-                onEveryShard(Crossing::registryWiped);
+            index.snapshot(entries, revision < appliedRevision);
+            if (revision < appliedRevision) {
+                onEveryShard(ClusterShard::registryWiped);
             }
-            streamFacts.snapshot(entries, revision);
-            obeyed = revision;
+            streamListener.snapshot(entries, revision);
+            appliedRevision = revision;
 
             List<Entry> own = new ArrayList<>();
             List<Entry> owners = new ArrayList<>();
             List<Entry> rules = new ArrayList<>();
             for (Entry entry : entries) {
-                Keys key = Keys.parse(entry.key());
-                if (key instanceof Keys.OfOwner) {
+                RegistryKey key = RegistryKey.parse(entry.key());
+                if (key instanceof RegistryKey.OfOwner) {
                     owners.add(entry);
                 } else if (isOfRules(key)) {
                     rules.add(entry);
-                } else if (ports.node().equals(Index.node(key))) {
+                } else if (ports.node().equals(MembershipIndex.node(key))) {
                     own.add(entry);
                 }
             }
-            announcements.snapshot(own, revision).forEach(Neighbours::aged);
-            if (ownerFacts != null) {
-                ownerFacts.snapshot(owners, revision);
+            announcements.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
+            if (ownerListener != null) {
+                ownerListener.snapshot(owners, revision);
             }
-            ruleFacts.snapshot(rules, revision);
+            ruleListener.snapshot(rules, revision);
             heard = true;
-            onEveryShard(crossing -> crossing.lanes().reconsider(false));
+            onEveryShard(crossing -> crossing.keyQueues().reassignAll(false));
         }
 
-        private static boolean isOfRules(@Nullable Keys key) {
-            return key instanceof Keys.OfRule || key instanceof Keys.OfRules;
+        private static boolean isOfRules(@Nullable RegistryKey key) {
+            return key instanceof RegistryKey.OfRule || key instanceof RegistryKey.OfRules;
         }
 
         @Override
         public void changed(List<Change> changes, long revision) {
             index.changed(changes);
-            streamFacts.changed(changes, revision);
-            obeyed = revision;
+            streamListener.changed(changes, revision);
+            appliedRevision = revision;
             List<Change> rules = new ArrayList<>(0);
             for (Change change : changes) {
-                Keys key = Keys.parse(change.key());
-                if (key instanceof Keys.OfOwner && ownerFacts != null) {
-                    ownerFacts.changed(change, revision);
+                RegistryKey key = RegistryKey.parse(change.key());
+                if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
+                    ownerListener.changed(change, revision);
                 } else if (isOfRules(key)) {
                     rules.add(change);
                 } else if (change instanceof Change.Removed
-                        && ports.node().equals(Index.node(key))) {
+                        && ports.node().equals(MembershipIndex.node(key))) {
                     announcements.removed(change.key(), revision);
                 } else if (change instanceof Change.Written(Entry entry)
-                        && ports.node().equals(Index.node(key))) {
-                    Member member = announcements.seen(entry);
+                        && ports.node().equals(MembershipIndex.node(key))) {
+                    Member member = announcements.observed(entry);
                     if (member != null) {
-                        Neighbours.aged(member);
+                        RemoteRoutes.memberAgeChanged(member);
                     }
                 }
             }
             if (!rules.isEmpty()) {
-                ruleFacts.changed(rules, revision);
+                ruleListener.changed(rules, revision);
             }
         }
 
@@ -442,7 +444,7 @@ public final class Cluster {
         public void leaseLost() {
             announcements.leaseLost();
             // Others may have taken over meanwhile.
-            onEveryShard(crossing -> crossing.lanes().reconsider(true));
+            onEveryShard(crossing -> crossing.keyQueues().reassignAll(true));
         }
     }
 
@@ -450,16 +452,16 @@ public final class Cluster {
      * Takes part in the moves of sessions between nodes. Called by the threads of the link, one at
      * a time for each peer; must not wait.
      */
-    public interface SessionFrames {
+    public interface SessionListener {
         /** A frame that is about the session of a client. */
         void received(String from, Frame frame);
 
         /** The node is not there any more: what was asked of it is never answered. */
-        void dead(String node);
+        void peerLost(String node);
     }
 
     /** Hears what the registry says of the owners of sessions; on the registry's thread. */
-    public interface OwnerFacts {
+    public interface OwnerListener {
         /** All there are; replaces all that was told before. */
         void snapshot(List<Registry.Entry> owners, long revision);
 
@@ -472,8 +474,8 @@ public final class Cluster {
     }
 
     /** Hears what the registry says of rules of share groups; on the registry's thread. */
-    public interface RuleFacts {
-        RuleFacts NOBODY = new RuleFacts() {};
+    public interface RecordListener {
+        RecordListener NONE = new RecordListener() {};
 
         /** All there are; replaces all that was told before. */
         default void snapshot(List<Registry.Entry> rules, long revision) {}

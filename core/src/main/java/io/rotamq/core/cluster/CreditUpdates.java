@@ -33,10 +33,10 @@ final class CreditUpdates {
         long joined;
 
         /** Deliveries sent under this window epoch or an earlier one are refused. */
-        long refusedView = NONE;
+        long refusedEpoch = NONE;
 
         /** The free credit last reported to the peer. */
-        int told;
+        int reported;
 
         PeerCredit(Peer peer, Session session, Member member) {
             this.peer = peer;
@@ -45,11 +45,11 @@ final class CreditUpdates {
         }
 
         /** Resets the state for a new process of the peer or a new registration of the member. */
-        void of(int now, long since) {
-            if (process != now || joined != since) {
-                process = now;
-                joined = since;
-                refusedView = NONE;
+        void resetIfChanged(int currentProcess, long joinRevision) {
+            if (process != currentProcess || joined != joinRevision) {
+                process = currentProcess;
+                joined = joinRevision;
+                refusedEpoch = NONE;
             }
         }
 
@@ -59,18 +59,18 @@ final class CreditUpdates {
         }
 
         /** Whether the peer assumes at most half of the member's free credit. */
-        boolean isUnderrated(int free) {
-            return free > 0 && told <= free / 2;
+        boolean isUnderestimated(int free) {
+            return free > 0 && reported <= free / 2;
         }
     }
 
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Link link;
     private final Map<Member, List<PeerCredit>> peerCredits = new LinkedHashMap<>();
     private final Set<Session> ready = new LinkedHashSet<>();
 
-    CreditUpdates(LocalShard home, Link link) {
-        this.home = home;
+    CreditUpdates(LocalShard shard, Link link) {
+        this.shard = shard;
         this.link = link;
     }
 
@@ -81,20 +81,20 @@ final class CreditUpdates {
                 return credit;
             }
         }
-        PeerCredit made = new PeerCredit(peer, session, member);
-        all.add(made);
-        return made;
+        PeerCredit created = new PeerCredit(peer, session, member);
+        all.add(created);
+        return created;
     }
 
     /** Queues an update for the peers that consider the session full. */
-    void hasRoom(Session session) {
+    void windowReopened(Session session) {
         if (ready.isEmpty()) {
-            home.later(this::tellReady);
+            shard.later(this::sendReady);
         }
         ready.add(session);
     }
 
-    private void tellReady() {
+    private void sendReady() {
         Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
         List<Session> all = List.copyOf(ready);
         ready.clear();
@@ -103,12 +103,12 @@ final class CreditUpdates {
                 Member member = subscription.member();
                 if (member != null) {
                     peerCredits.getOrDefault(member, List.of()).stream()
-                            .filter(credit -> credit.told == 0)
+                            .filter(credit -> credit.reported == 0)
                             .forEach(credit -> add(due, credit));
                 }
             }
         }
-        tell(due);
+        send(due);
     }
 
     private static void add(Map<Peer, List<PeerCredit>> due, PeerCredit credit) {
@@ -121,15 +121,15 @@ final class CreditUpdates {
         peerCredits.entrySet().removeIf(entry -> entry.getKey().hasLeft());
         for (List<PeerCredit> all : peerCredits.values()) {
             for (PeerCredit credit : all) {
-                if (credit.peer.isReachable() && credit.isUnderrated(credit.free())) {
+                if (credit.peer.isReachable() && credit.isUnderestimated(credit.free())) {
                     add(due, credit);
                 }
             }
         }
-        tell(due);
+        send(due);
     }
 
-    private void tell(Map<Peer, List<PeerCredit>> due) {
+    private void send(Map<Peer, List<PeerCredit>> due) {
         due.forEach(
                 (peer, all) -> {
                     List<Frame.Room.Free> members = new ArrayList<>(all.size());
@@ -144,7 +144,7 @@ final class CreditUpdates {
                     if (!members.isEmpty()
                             && link.send(peer.name(), new Frame.Room(members))
                                     == Link.Sent.QUEUED) {
-                        all.forEach(credit -> credit.told = credit.free());
+                        all.forEach(credit -> credit.reported = credit.free());
                     }
                 });
     }
@@ -156,17 +156,17 @@ final class CreditUpdates {
     }
 
     /** Earlier updates may have been lost with the previous connection. */
-    void up(Peer peer) {
+    void linkUp(Peer peer) {
         for (List<PeerCredit> all : peerCredits.values()) {
             for (PeerCredit credit : all) {
                 if (credit.peer == peer) {
-                    credit.told = 0;
+                    credit.reported = 0;
                 }
             }
         }
     }
 
-    void dead(Peer peer) {
+    void peerLost(Peer peer) {
         peerCredits.values().forEach(all -> all.removeIf(credit -> credit.peer == peer));
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.Departure.ToMember;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.link.Frame;
@@ -22,49 +22,49 @@ import java.util.Deque;
  * redispatch. Owned by the sending shard.
  */
 final class DeliveryOutcomes {
-    private final LocalShard home;
-    private final Convoys convoys;
+    private final LocalShard shard;
+    private final OrderedForwards ordering;
 
     /** Redispatched, but not back in the backlog yet. */
     private final Deque<ToMember> returning = new ArrayDeque<>(0);
 
-    DeliveryOutcomes(LocalShard home, Convoys convoys) {
-        this.home = home;
-        this.convoys = convoys;
+    DeliveryOutcomes(LocalShard shard, OrderedForwards ordering) {
+        this.shard = shard;
+        this.ordering = ordering;
     }
 
     Collection<ToMember> returning() {
         return returning;
     }
 
-    void answered(ToMember delivery, Frame.Answer answer, long order) {
+    void answered(ToMember delivery, Frame.Answer answer, long sequence) {
         switch (answer.verdict()) {
             case ACCEPTED -> {
-                updateCredit(delivery, answer.free(), order);
+                updateCredit(delivery, answer.free(), sequence);
                 accepted(delivery);
             }
             case TOO_LARGE -> {
-                updateCredit(delivery, answer.free(), order);
-                delivery.settle();
-                delivery.member.drop(DropReason.TOO_LARGE, home.meter(), delivery.message);
+                updateCredit(delivery, answer.free(), sequence);
+                delivery.releaseAck();
+                delivery.member.drop(DropReason.TOO_LARGE, shard.meter(), delivery.message);
                 finish(delivery);
             }
             case BUSY -> {
-                Effect effect = delivery.session.refused(delivery.view, order);
+                Effect effect = delivery.session.refused(delivery.epoch, sequence);
                 refused(delivery);
                 apply(delivery, effect);
             }
             case GONE -> {
-                if (delivery.session.lost(delivery.view, order)) {
+                if (delivery.session.markOffline(delivery.epoch, sequence)) {
                     memberChanged(delivery.member);
                     refused(delivery);
                 } else {
                     refused(delivery);
-                    apply(delivery, Effect.ROOM); // it may have reconnected
+                    apply(delivery, Effect.CREDIT); // it may have reconnected
                 }
             }
             case UNSTORABLE, NOT_OWNER -> {
-                delivery.session.pause(delivery.view);
+                delivery.session.pause(delivery.epoch);
                 refused(delivery);
             }
         }
@@ -72,11 +72,11 @@ final class DeliveryOutcomes {
 
     /** No answer came. True if the delivery must be retried with the same process. */
     boolean unanswered(ToMember delivery) {
-        if (delivery.session.isLanes()) {
-            convoys.halt(delivery.member.group());
+        if (delivery.session.isKeyQueues()) {
+            ordering.halt(delivery.member.group());
         }
-        if (delivery.isBound()) {
-            delivery.settle();
+        if (delivery.isPinnedToPeer()) {
+            delivery.releaseAck();
             releaseCredit(delivery);
             return true;
         }
@@ -84,7 +84,7 @@ final class DeliveryOutcomes {
         if (delivery.qos == 1) {
             redispatch(delivery);
         } else {
-            delivery.settle();
+            delivery.releaseAck();
             finish(delivery);
         }
         return false;
@@ -97,33 +97,33 @@ final class DeliveryOutcomes {
             redispatch(delivery);
             return;
         }
-        delivery.member.drop(DropReason.UNCERTAIN, home.meter(), delivery.message);
+        delivery.member.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
         finish(delivery);
     }
 
     /** Returns the message before the credit, so that an ordered group cannot overtake it. */
     void redispatch(ToMember delivery) {
         Group group = delivery.member.group();
-        Archive archive = home.archive();
+        Archive archive = shard.archive();
         if (archive != null && delivery.keep != null && delivery.qos == 2) {
             archive.notBegun(delivery.keep);
             eraseForward(delivery);
         }
-        home.takeBackLater(
+        shard.takeBackLater(
                 group, new Pending(delivery.message, null, delivery.hold, delivery.keep));
         returning.add(delivery);
-        home.later(returning::remove);
-        if (delivery.session.isLanes()) {
-            convoys.halt(group);
-            convoys.leaves(group);
+        shard.later(returning::remove);
+        if (delivery.session.isKeyQueues()) {
+            ordering.halt(group);
+            ordering.remove(group);
         }
-        delivery.settle();
+        delivery.releaseAck();
         releaseCredit(delivery);
     }
 
     private void uncertain(ToMember delivery) {
-        home.meter().count(Counter.CLUSTER_UNCERTAIN);
-        Tracer tracer = home.meter().tracer();
+        shard.meter().count(Counter.CLUSTER_UNCERTAIN);
+        Tracer tracer = shard.meter().tracer();
         if (tracer.isOn() && delivery.qos == 1) {
             tracer.event(TraceEvent.Step.RETURN)
                     .message(delivery.message)
@@ -145,27 +145,27 @@ final class DeliveryOutcomes {
     }
 
     private void eraseForward(ToMember delivery) {
-        Archive archive = home.archive();
+        Archive archive = shard.archive();
         if (archive != null && delivery.forward != null && delivery.keep != null) {
             archive.erase(Keep.backlog(delivery.keep.stored(), delivery.forward.text()));
         }
     }
 
     private void accepted(ToMember delivery) {
-        delivery.settle();
-        if (delivery.isHeld()) {
+        delivery.releaseAck();
+        if (delivery.keepsKeyLocked()) {
             eraseForward(delivery);
-            home.drop(delivery.keep);
+            shard.drop(delivery.keep);
             return;
         }
         if (delivery.hold != null) {
-            home.groups().keyHolds().surrender(delivery.hold);
+            shard.groups().keyHolds().surrender(delivery.hold);
         }
         finish(delivery);
     }
 
     private void refused(ToMember delivery) {
-        home.meter().count(Counter.CLUSTER_REFUSED);
+        shard.meter().count(Counter.CLUSTER_REFUSED);
         redispatch(delivery);
     }
 
@@ -173,33 +173,33 @@ final class DeliveryOutcomes {
         Group group = member.group();
         group.refresh(member);
         if (group.pending() > 0) {
-            home.wantsWork(group);
+            shard.wantsWork(group);
         }
     }
 
     /** This node is no longer responsible for the message. */
     private void finish(ToMember delivery) {
         eraseForward(delivery);
-        home.drop(delivery.keep);
+        shard.drop(delivery.keep);
         if (delivery.hold != null) {
-            home.over(delivery.hold);
+            shard.over(delivery.hold);
         }
-        if (delivery.session.isLanes()) {
-            convoys.leaves(delivery.member.group());
+        if (delivery.session.isKeyQueues()) {
+            ordering.remove(delivery.member.group());
         }
     }
 
-    private void updateCredit(ToMember delivery, int free, long order) {
+    private void updateCredit(ToMember delivery, int free, long sequence) {
         if (delivery.claimed) {
             delivery.claimed = false;
-            apply(delivery, delivery.session.accepted(delivery.view, free, order));
+            apply(delivery, delivery.session.accepted(delivery.epoch, free, sequence));
         }
     }
 
     private void releaseCredit(ToMember delivery) {
         if (delivery.claimed) {
             delivery.claimed = false;
-            apply(delivery, delivery.session.returned(delivery.view));
+            apply(delivery, delivery.session.returned(delivery.epoch));
         }
     }
 
@@ -207,10 +207,10 @@ final class DeliveryOutcomes {
         Member member = delivery.member;
         switch (effect) {
             case NOTHING -> {}
-            case RETURNED -> home.returned(member.group());
-            case ROOM -> {
+            case DRAINED -> shard.returned(member.group());
+            case CREDIT -> {
                 if (member.group().pending() > 0) {
-                    home.wantsWork(member);
+                    shard.wantsWork(member);
                 }
             }
         }

@@ -37,7 +37,7 @@ public interface LocalNode {
     int shardOf(String clientId);
 
     /** The part of a shard in the cluster; used by that shard. */
-    Crossing crossing(int shard);
+    ClusterShard crossing(int shard);
 
     /** The operations of one shard that forwarding needs. Called only on that shard. */
     public interface LocalShard extends SessionPort {
@@ -51,7 +51,7 @@ public interface LocalNode {
         void takeBackLater(Group group, Pending pending);
 
         /** Delivers a message to the plain subscribers of all shards. */
-        void plain(Message message, Taken taken);
+        void deliverPlain(Message message, PlainCallback callback);
 
         /** Applies a peer's change of a retained message; true if the change was new here. */
         boolean retain(Message message, Frame.Version version);
@@ -71,15 +71,15 @@ public interface LocalNode {
         boolean canStore();
 
         /** Submits the journal's pending writes to the store. */
-        void handOver();
+        void flushJournal();
 
         /** Runs an action in a later turn of this shard. */
         void later(Runnable action);
 
         /** The outcome of a delivery to plain subscribers. */
-        interface Taken {
+        interface PlainCallback {
             /** Every shard has the message, and its records are committed. */
-            void taken();
+            void committed();
 
             /** The commit failed, so the message may not be stored. */
             void failed();

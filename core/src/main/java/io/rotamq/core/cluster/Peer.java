@@ -1,13 +1,13 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.link.DuplicateFilter;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Identities;
-import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
-import io.rotamq.core.link.Recognition;
+import io.rotamq.core.link.MessageIds;
+import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayDeque;
@@ -26,26 +26,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of another node of the cluster. State that comes from the registry changes under the
- * monitor of {@link Index}; any thread may read the flags and members.
+ * monitor of {@link MembershipIndex}; any thread may read the flags and members.
  */
 final class Peer implements LogSubject {
     private final String name;
-    private final Recognition recognition = new Recognition();
+    private final DuplicateFilter duplicates = new DuplicateFilter();
     private final Map<String, RemoteSession> members = new ConcurrentHashMap<>();
     private final Set<RemoteSession> paused = ConcurrentHashMap.newKeySet();
-    private final Map<String, RemoteSession> lanes = new ConcurrentHashMap<>();
+    private final Map<String, RemoteSession> keyQueues = new ConcurrentHashMap<>();
 
     /**
      * Answers that the link has not accepted yet: the peer's stream to this node can be up before
      * this node's stream to the peer. Guarded by this.
      */
-    private final Deque<Frame.Answer> owed = new ArrayDeque<>(0);
+    private final Deque<Frame.Answer> unsentAnswers = new ArrayDeque<>(0);
 
     /** Groups by the names used in its frames. Confined to the peer's link thread. */
     final Map<String, Group> groups = new HashMap<>(0);
 
     /** The latest messages received from it for plain subscribers. */
-    final Identities arrived = new Identities();
+    final MessageIds received = new MessageIds();
 
     /** Its plain filters in this node's routes. Guarded by the index. */
     final Set<TopicFilter> routes = new HashSet<>();
@@ -69,14 +69,14 @@ final class Peer implements LogSubject {
     final AtomicLong stream = new AtomicLong();
 
     /** Orders its answers and credit updates. Confined to the peer's link thread. */
-    long said;
+    long sequence;
 
     /** Its position among all peers, in the order of their names. */
     long rank;
 
     private volatile @Nullable NodeRecord record;
     private volatile boolean reachable;
-    private volatile boolean late;
+    private volatile boolean silent;
 
     /** The incarnation that the link stream is connected to. */
     private volatile long incarnation;
@@ -108,18 +108,18 @@ final class Peer implements LogSubject {
     /**
      * Whether it is registered but has no route slot, so that its plain subscribers get nothing.
      */
-    boolean isBeyond() {
+    boolean lacksSlot() {
         return record != null && slot < 0;
     }
 
     /** Whether it is registered but the link has not reached that process yet. */
     boolean isExpected() {
-        NodeRecord there = record;
-        return there != null && there.incarnation() != reached;
+        NodeRecord current = record;
+        return current != null && current.incarnation() != reached;
     }
 
     /** Records that one of its processes is shutting down. */
-    void leaves(long incarnation) {
+    void markLeaving(long incarnation) {
         leaving = incarnation;
     }
 
@@ -129,9 +129,9 @@ final class Peer implements LogSubject {
     }
 
     /** Whether it is registered and neither shutting down nor adopted. */
-    boolean isLasting() {
-        NodeRecord there = record;
-        return there != null && there.incarnation() != leaving && !there.isAdopted();
+    boolean isStaying() {
+        NodeRecord current = record;
+        return current != null && current.incarnation() != leaving && !current.isAdopted();
     }
 
     /** Whether all shards may send to it. */
@@ -155,47 +155,48 @@ final class Peer implements LogSubject {
     }
 
     /** Records an answer time-out. */
-    void missed() {
-        late = true;
+    void markSilent() {
+        silent = true;
     }
 
     /** Whether it missed an answer time-out and has sent nothing since. */
     boolean isSilent() {
-        return late;
+        return silent;
     }
 
     /** Records that a frame was received from it. */
-    void heard() {
-        if (late) {
-            late = false;
+    void markResponsive() {
+        if (silent) {
+            silent = false;
         }
     }
 
     /**
-     * Sends an answer now, or later with {@link #answerOwed}. A lost answer would leave the message
-     * in doubt, and the peer might deliver it twice.
+     * Sends an answer now, or later with {@link #retryAnswers}. A lost answer would leave the
+     * message in doubt, and the peer might deliver it twice.
      */
     void answer(Link link, Frame.Answer answer) {
         if (link.send(name, answer) != Link.Sent.QUEUED) {
-            owe(answer);
+            queueAnswer(answer);
         }
     }
 
-    private synchronized void owe(Frame.Answer answer) {
-        if (owed.size() >= Ids.MOST_OPEN) {
-            owed.remove();
+    private synchronized void queueAnswer(Frame.Answer answer) {
+        if (unsentAnswers.size() >= RequestIds.MAXIMUM_IN_FLIGHT) {
+            unsentAnswers.remove();
         }
-        owed.add(answer);
+        unsentAnswers.add(answer);
     }
 
-    synchronized void answerOwed(Link link) {
-        while (!owed.isEmpty() && link.send(name, owed.element()) == Link.Sent.QUEUED) {
-            owed.remove();
+    synchronized void retryAnswers(Link link) {
+        while (!unsentAnswers.isEmpty()
+                && link.send(name, unsentAnswers.element()) == Link.Sent.QUEUED) {
+            unsentAnswers.remove();
         }
     }
 
-    Recognition recognition() {
-        return recognition;
+    DuplicateFilter duplicates() {
+        return duplicates;
     }
 
     /** Its group members by {@link #key}. Written by the index. */
@@ -204,12 +205,12 @@ final class Peer implements LogSubject {
     }
 
     /** The key queues that it owns, by group name. Written by the shards that own the groups. */
-    Map<String, RemoteSession> lanes() {
-        return lanes;
+    Map<String, RemoteSession> keyQueues() {
+        return keyQueues;
     }
 
     static String key(String group, String clientId) {
-        return group + Keys.SEPARATOR + clientId;
+        return group + RegistryKey.SEPARATOR + clientId;
     }
 
     void pause(RemoteSession session) {
@@ -218,7 +219,7 @@ final class Peer implements LogSubject {
 
     /** Removes and returns its paused members; none while it is silent or unreachable. */
     List<RemoteSession> resumable() {
-        if (paused.isEmpty() || late || !reachable) {
+        if (paused.isEmpty() || silent || !reachable) {
             return List.of();
         }
         List<RemoteSession> all = new ArrayList<>(paused);

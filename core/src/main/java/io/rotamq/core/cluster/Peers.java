@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All known peers, with their route slots and their ranks. Ranks follow the order of node names,
- * and order the remote members of every group. Changed under the monitor of {@link Index}; any
- * thread may look peers up.
+ * and order the remote members of every group. Changed under the monitor of {@link
+ * MembershipIndex}; any thread may look peers up.
  */
 final class Peers {
     static final int SLOTS = 64;
@@ -25,8 +25,8 @@ final class Peers {
     /** A member's position packs its node's rank, its join revision and a tie-breaker. */
     private static final int REVISION_BITS = 40;
 
-    private static final int SAME_BITS = 10;
-    private static final int RANK_SHIFT = REVISION_BITS + SAME_BITS;
+    private static final int TIE_BITS = 10;
+    private static final int RANK_SHIFT = REVISION_BITS + TIE_BITS;
     private static final long RANKS = 1L << 12;
 
     private final Map<String, Peer> byName = new ConcurrentHashMap<>();
@@ -76,9 +76,9 @@ final class Peers {
      */
     boolean rank(Peer peer) {
         Map.Entry<String, Peer> before = ranked.lowerEntry(peer.name());
-        Map.Entry<String, Peer> behind = ranked.higherEntry(peer.name());
+        Map.Entry<String, Peer> after = ranked.higherEntry(peer.name());
         long low = before == null ? 0 : before.getValue().rank;
-        long high = behind == null ? RANKS : behind.getValue().rank;
+        long high = after == null ? RANKS : after.getValue().rank;
         ranked.put(peer.name(), peer);
         peer.rank = low + high >>> 1;
         return peer.rank > low;
@@ -103,9 +103,9 @@ final class Peers {
     }
 
     /** The position in its group of a peer's member that joined at this revision. */
-    static long place(Peer peer, long joined) {
+    static long position(Peer peer, long joined) {
         long revision = joined & (1L << REVISION_BITS) - 1;
-        return Roster.ELSEWHERE | peer.rank << RANK_SHIFT | revision << SAME_BITS;
+        return Roster.ELSEWHERE | peer.rank << RANK_SHIFT | revision << TIE_BITS;
     }
 
     /** The registered nodes, by name. */
@@ -120,7 +120,7 @@ final class Peers {
                                 record,
                                 peer.isReachable(),
                                 peer.isSilent(),
-                                peer.isBeyond(),
+                                peer.lacksSlot(),
                                 peer.members().size()));
             }
         }

@@ -1,9 +1,9 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * period in which the node can register again or the client can subscribe elsewhere.
  *
  * <p>Records of persistent members are not leased, so the surviving nodes remove them here. Guarded
- * by the monitor of {@link Index}.
+ * by the monitor of {@link MembershipIndex}.
  */
 final class PlaceholderMembers {
     private static final long NOT_STARTED = Long.MAX_VALUE;
@@ -36,11 +36,12 @@ final class PlaceholderMembers {
     private final LocalNode node;
     private final Registry registry;
     private final long grace;
-    private final Predicate<Keys.OfMember> sessionExists;
-    private final Map<Keys.OfMember, Placeholder> placeholders = new LinkedHashMap<>();
-    private long places;
+    private final Predicate<RegistryKey.OfMember> sessionExists;
+    private final Map<RegistryKey.OfMember, Placeholder> placeholders = new LinkedHashMap<>();
+    private long positions;
 
-    PlaceholderMembers(LocalNode node, ClusterPorts ports, Predicate<Keys.OfMember> sessionExists) {
+    PlaceholderMembers(
+            LocalNode node, ClusterPorts ports, Predicate<RegistryKey.OfMember> sessionExists) {
         this.node = node;
         this.registry = ports.registry();
         this.grace = ports.settings().peerWait();
@@ -52,7 +53,7 @@ final class PlaceholderMembers {
     }
 
     /** Must precede the withdrawal of the real member, which might end the group. */
-    void add(Keys.OfMember key, MemberRecord record) {
+    void add(RegistryKey.OfMember key, MemberRecord record) {
         SubscriptionFilter filter = SubscriptionFilter.parse(key.group());
         if (filter == null || !filter.isShared() || placeholders.containsKey(key)) {
             return;
@@ -65,11 +66,12 @@ final class PlaceholderMembers {
                                         key.node(), key.clientId(), record.durable(), new Window()),
                                 Grant.of(record.qos(), false, false, 0, 0),
                                 KeyFilter.of(record.keys()),
-                                made -> made.group().admit(made, Roster.ELSEWHERE | ++places));
+                                added ->
+                                        added.group().admit(added, Roster.ELSEWHERE | ++positions));
         placeholders.put(key, new Placeholder(key, member));
     }
 
-    void remove(Keys.OfMember key) {
+    void remove(RegistryKey.OfMember key) {
         Placeholder placeholder = placeholders.remove(key);
         if (placeholder != null && node.routes().leave(placeholder.member)) {
             node.ended(placeholder.member.group());
@@ -95,7 +97,7 @@ final class PlaceholderMembers {
                     clients.computeIfAbsent(
                             placeholder.member.group(), PlaceholderMembers::realMembers);
             boolean nodeIsBack =
-                    records.containsKey(new Keys.OfNode(placeholder.key.node()).text());
+                    records.containsKey(new RegistryKey.OfNode(placeholder.key.node()).text());
             boolean replaced =
                     nodeIsBack ? !joined.isEmpty() : joined.contains(placeholder.key.clientId());
             if (replaced || now >= placeholder.deadline) {
@@ -129,13 +131,13 @@ final class PlaceholderMembers {
 
     /** However a delete is answered, it is repeated until the watch shows the record gone. */
     private static final class Placeholder implements Registry.Answer {
-        final Keys.OfMember key;
+        final RegistryKey.OfMember key;
         final String recordKey;
         final Member member;
         long deadline = NOT_STARTED;
         volatile boolean deleting;
 
-        Placeholder(Keys.OfMember key, Member member) {
+        Placeholder(RegistryKey.OfMember key, Member member) {
             this.key = key;
             this.recordKey = key.text();
             this.member = member;

@@ -1,16 +1,16 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.adoption.InDoubtDeliveries;
-import io.rotamq.core.cluster.Departure.Choice;
-import io.rotamq.core.cluster.Departure.ToMember;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.cluster.PendingForward.Target;
+import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
+import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
@@ -38,21 +38,21 @@ import org.jspecify.annotations.Nullable;
  * Owned by the sending shard.
  */
 final class RemoteDeliveries {
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Link link;
-    private final Ids ids;
-    private final Passages passages;
+    private final RequestIds ids;
+    private final PendingRemoteAcks remoteAcks;
     private final long timeout;
     private final boolean replicated;
     private final InDoubtDeliveries inDoubt;
     private final Set<ToMember> resolving = new LinkedHashSet<>();
-    private final Convoys convoys;
+    private final OrderedForwards ordering;
 
     private final DeliveryOutcomes outcomes;
 
     private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
 
-    /** The unanswered deliveries to one peer, by {@link Ids#key}. */
+    /** The unanswered deliveries to one peer, by {@link RequestIds#key}. */
     private static final class PeerQueue {
         final Map<Long, ToMember> recent = new LinkedHashMap<>();
 
@@ -70,25 +70,25 @@ final class RemoteDeliveries {
     }
 
     RemoteDeliveries(
-            LocalShard home,
+            LocalShard shard,
             Link link,
-            Ids ids,
-            Passages passages,
+            RequestIds ids,
+            PendingRemoteAcks remoteAcks,
             ClusterSettings settings,
             InDoubtDeliveries inDoubt) {
         this.inDoubt = inDoubt;
         this.replicated = settings.replicated();
-        this.home = home;
+        this.shard = shard;
         this.link = link;
-        this.convoys = new Convoys(home);
-        this.outcomes = new DeliveryOutcomes(home, convoys);
+        this.ordering = new OrderedForwards(shard);
+        this.outcomes = new DeliveryOutcomes(shard, ordering);
         this.ids = ids;
-        this.passages = passages;
+        this.remoteAcks = remoteAcks;
         this.timeout = settings.answerTimeout();
     }
 
     /** The number of unanswered deliveries. */
-    int open() {
+    int inFlight() {
         return queues.values().stream()
                         .mapToInt(
                                 queue ->
@@ -115,27 +115,27 @@ final class RemoteDeliveries {
         RemoteSession session = (RemoteSession) member.recipient();
         int qos = grant.qosOf(message);
         boolean claimed = epoch >= 0 && qos > 0;
-        long view = epoch >= 0 ? epoch : session.window().epoch();
+        long windowEpoch = epoch >= 0 ? epoch : session.window().epoch();
 
-        Archive archive = home.archive();
-        Choice choice = new Choice(member, session, qos, view, claimed);
+        Archive archive = shard.archive();
+        Target target = new Target(member, session, qos, windowEpoch, claimed);
         ToMember delivery =
                 new ToMember(
                         ids.next(),
-                        choice,
+                        target,
                         message,
                         hold,
                         archive == null || (qos != 2 && !replicated)
                                 ? keep
                                 : archive.toBacklog(keep),
-                        home.now());
+                        shard.now());
         PeerQueue queue = queue(session.peer());
-        if (session.isLanes()) {
-            delivery.after = convoys.joins(member.group(), delivery.id);
+        if (session.isKeyQueues()) {
+            delivery.previousId = ordering.append(member.group(), delivery.id);
         }
-        passages.departs(delivery, delivery.sentAt);
+        remoteAcks.track(delivery, delivery.sentAt);
         // The current publish's own batch commits after this record, so it need not wait.
-        delivery.uncommitted = journalQos2(delivery) && (replicated || delivery.passage == null);
+        delivery.uncommitted = journalQos2(delivery) && (replicated || delivery.remoteAck == null);
         if (archive == null || (isReady(delivery) && queue.gated.isEmpty())) {
             transmit(queue, delivery);
             return;
@@ -153,7 +153,7 @@ final class RemoteDeliveries {
     }
 
     private boolean isReady(ToMember delivery) {
-        return !delivery.uncommitted && !(replicated && delivery.awaitsPublish(home.index()));
+        return !delivery.uncommitted && !(replicated && delivery.awaitsPublish(shard.index()));
     }
 
     void confirmed() {
@@ -163,7 +163,7 @@ final class RemoteDeliveries {
     private void advance(PeerQueue queue) {
         while (!queue.gated.isEmpty() && isReady(queue.gated.element())) {
             ToMember next = queue.gated.remove();
-            next.sentAt = home.now();
+            next.sentAt = shard.now();
             transmit(queue, next);
         }
     }
@@ -184,7 +184,7 @@ final class RemoteDeliveries {
         inDoubt.resolve(
                 forward,
                 accepted ->
-                        home.later(
+                        shard.later(
                                 () -> {
                                     resolving.remove(delivery);
                                     outcomes.resolved(delivery, accepted);
@@ -193,7 +193,7 @@ final class RemoteDeliveries {
 
     private void transmit(PeerQueue queue, ToMember delivery) {
         RemoteSession session = delivery.session;
-        home.meter()
+        shard.meter()
                 .tracer()
                 .hop(
                         TraceEvent.Step.FORWARD,
@@ -202,13 +202,13 @@ final class RemoteDeliveries {
                         delivery.member.group().toString(),
                         session.clientId());
         if (queue.up
-                && queue.recent.size() < Ids.MOST_OPEN
+                && queue.recent.size() < RequestIds.MAXIMUM_IN_FLIGHT
                 && link.send(session.node(), frame(delivery)) == Link.Sent.QUEUED) {
-            home.meter().count(Counter.CLUSTER_DIRECTED);
+            shard.meter().count(Counter.CLUSTER_DIRECTED);
             delivery.incarnation = session.peer().incarnation();
-            queue.recent.put(Ids.key(delivery.id), delivery);
+            queue.recent.put(RequestIds.key(delivery.id), delivery);
         } else {
-            session.pause(delivery.view);
+            session.pause(delivery.epoch);
             outcomes.redispatch(delivery);
         }
     }
@@ -218,7 +218,7 @@ final class RemoteDeliveries {
      * there is nothing to record.
      */
     private boolean journalQos2(ToMember delivery) {
-        Archive archive = home.archive();
+        Archive archive = shard.archive();
         Keep keep = delivery.keep;
         if (archive == null || keep == null || delivery.qos != 2) {
             return false;
@@ -234,18 +234,18 @@ final class RemoteDeliveries {
             return true;
         }
         archive.begun(keep);
-        home.handOver();
+        shard.flushJournal();
         return true;
     }
 
     private Frame frame(ToMember delivery) {
         String group = delivery.member.group().toString();
-        Carried message = Carried.of(delivery.message, home.now());
-        if (delivery.session.isLanes()) {
+        Carried message = Carried.of(delivery.message, shard.now());
+        if (delivery.session.isKeyQueues()) {
             return new Frame.Lane(
                     delivery.id,
                     group,
-                    delivery.after,
+                    delivery.previousId,
                     delivery.session.seniority(delivery.message, delivery.hold),
                     delivery.keep != null,
                     message);
@@ -255,28 +255,28 @@ final class RemoteDeliveries {
                 group,
                 delivery.session.clientId(),
                 delivery.session.generation(),
-                delivery.view,
-                delivery.isHeld(),
+                delivery.epoch,
+                delivery.keepsKeyLocked(),
                 delivery.keep != null,
                 message);
     }
 
     /** The group's per-key queues moved: pauses it until the previous owner has answered. */
     void redirect(Group group) {
-        convoys.halt(group);
+        ordering.halt(group);
     }
 
     /** Whether a message from the group's per-key queues is unanswered. */
-    boolean isHolding(Group group) {
-        return open(group).anyMatch(ToMember::isOfLanes);
+    boolean hasKeyQueueMessages(Group group) {
+        return inFlight(group).anyMatch(ToMember::isFromKeyQueue);
     }
 
     /** Whether a message of the group is in flight and may still be returned. */
-    boolean isUnderWay(Group group) {
-        return open(group).findAny().isPresent();
+    boolean hasInFlight(Group group) {
+        return inFlight(group).findAny().isPresent();
     }
 
-    private Stream<ToMember> open(Group group) {
+    private Stream<ToMember> inFlight(Group group) {
         return Stream.concat(
                         queues.values().stream().flatMap(PeerQueue::all),
                         Stream.concat(outcomes.returning().stream(), resolving.stream()))
@@ -284,14 +284,15 @@ final class RemoteDeliveries {
     }
 
     /** False if the delivery is unknown. */
-    boolean answered(Peer peer, Frame.Answer answer, long order) {
+    boolean answered(Peer peer, Frame.Answer answer, long sequence) {
         PeerQueue queue = queue(peer);
-        ToMember known = queue.recent.remove(Ids.key(answer.id()));
-        ToMember delivery = known == null ? queue.doubtful.remove(Ids.key(answer.id())) : known;
+        ToMember known = queue.recent.remove(RequestIds.key(answer.id()));
+        ToMember delivery =
+                known == null ? queue.doubtful.remove(RequestIds.key(answer.id())) : known;
         if (delivery == null) {
             return false;
         }
-        outcomes.answered(delivery, answer, order);
+        outcomes.answered(delivery, answer, sequence);
         return true;
     }
 
@@ -308,8 +309,8 @@ final class RemoteDeliveries {
                 late.add(first);
             }
             for (ToMember delivery : late) {
-                delivery.peer.missed();
-                delivery.session.pause(delivery.view);
+                delivery.peer.markSilent();
+                delivery.session.pause(delivery.epoch);
                 unanswered(queue, delivery);
             }
             if (queue.up) {
@@ -336,13 +337,13 @@ final class RemoteDeliveries {
 
     private void unanswered(PeerQueue queue, ToMember delivery) {
         if (outcomes.unanswered(delivery)) {
-            delivery.sentAt = home.now();
-            queue.doubtful.put(Ids.key(delivery.id), delivery);
+            delivery.sentAt = shard.now();
+            queue.doubtful.put(RequestIds.key(delivery.id), delivery);
         }
     }
 
     /** Handles a broken link: no frame or answer that was in flight will arrive. */
-    void down(Peer peer) {
+    void linkDown(Peer peer) {
         PeerQueue queue = queue(peer);
         queue.up = false;
         List<ToMember> all = new ArrayList<>(queue.recent.values());
@@ -351,13 +352,13 @@ final class RemoteDeliveries {
     }
 
     /** Handles a new link stream: resends to the same process, and gives up on an earlier one. */
-    void up(Peer peer, long incarnation) {
-        down(peer);
+    void linkUp(Peer peer, long incarnation) {
+        linkDown(peer);
         PeerQueue queue = queue(peer);
         queue.up = true;
         for (ToMember delivery : new ArrayList<>(queue.doubtful.values())) {
             if (delivery.incarnation != incarnation) {
-                queue.doubtful.remove(Ids.key(delivery.id));
+                queue.doubtful.remove(RequestIds.key(delivery.id));
                 lost(delivery);
             } else {
                 link.send(peer.name(), frame(delivery));
@@ -366,8 +367,8 @@ final class RemoteDeliveries {
     }
 
     /** Handles a peer that has lost its registration. */
-    void dead(Peer peer) {
-        down(peer);
+    void peerLost(Peer peer) {
+        linkDown(peer);
         PeerQueue queue = queue(peer);
         queue.doubtful.values().forEach(this::lost);
         queue.doubtful.clear();

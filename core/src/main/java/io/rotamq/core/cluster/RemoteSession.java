@@ -32,19 +32,19 @@ final class RemoteSession implements Recipient {
     enum Effect {
         NOTHING,
         /** The member has credit again: dispatch to it. */
-        ROOM,
+        CREDIT,
         /** Every message of an old epoch is answered: resume the group. */
-        RETURNED
+        DRAINED
     }
 
     /** The client identifier of a proxy for remote key queues. No real client has it. */
-    static final String LANES = "";
+    static final String KEY_QUEUES = "";
 
     /** The limit on unanswered messages for key queues on another node. */
-    static final int LANE_WINDOW = 1_000;
+    static final int KEY_QUEUE_WINDOW = 1_000;
 
-    private static final MemberRecord OF_LANES =
-            new MemberRecord(2, true, false, false, LANE_WINDOW, Long.MAX_VALUE, List.of());
+    private static final MemberRecord KEY_QUEUE_RECORD =
+            new MemberRecord(2, true, false, false, KEY_QUEUE_WINDOW, Long.MAX_VALUE, List.of());
 
     private final Peer peer;
     private final String clientId;
@@ -55,7 +55,7 @@ final class RemoteSession implements Recipient {
     private volatile MemberRecord record;
 
     /** Whether its node reported it offline, which overrides the registry record. */
-    private volatile boolean gone;
+    private volatile boolean reportedOffline;
 
     /** Whether sending is paused, because its node does not answer or cannot accept messages. */
     private volatile boolean paused;
@@ -71,9 +71,9 @@ final class RemoteSession implements Recipient {
     private long answered;
 
     /** The latest reported credit, and the sequence number of that report. */
-    private int told;
+    private int reportedCredit;
 
-    private long toldAt;
+    private long reportSequence;
 
     /** Consecutive checks that found no credit and nothing in flight. */
     private int probes;
@@ -82,13 +82,13 @@ final class RemoteSession implements Recipient {
     private final Map<Long, Long> fences = new HashMap<>(0);
 
     private @Nullable Member member;
-    private volatile long keptUntil;
+    private volatile long ownedUntil;
 
     RemoteSession(Peer peer, String clientId, long joined, MemberRecord record) {
         this.peer = peer;
         this.clientId = clientId;
         this.joined = joined;
-        this.generation = isLanes() ? 0 : Math.max(joined, peer.registered);
+        this.generation = isKeyQueues() ? 0 : Math.max(joined, peer.registered);
         this.record = record;
         this.durable = record.durable();
     }
@@ -97,22 +97,22 @@ final class RemoteSession implements Recipient {
      * A proxy for the key queues of a group that another node owns. They accept messages and grant
      * credit as a member does.
      */
-    static RemoteSession ofLanes(Peer keeper, Group group) {
-        RemoteSession lanes = new RemoteSession(keeper, LANES, 0, OF_LANES);
-        lanes.member(new Member(group, lanes, Grant.of(2, false, false, 0, 0)));
-        lanes.reconsider();
-        return lanes;
+    static RemoteSession ofKeyQueues(Peer owner, Group group) {
+        RemoteSession queues = new RemoteSession(owner, KEY_QUEUES, 0, KEY_QUEUE_RECORD);
+        queues.member(new Member(group, queues, Grant.of(2, false, false, 0, 0)));
+        queues.syncWindow();
+        return queues;
     }
 
-    boolean isLanes() {
+    boolean isKeyQueues() {
         return clientId.isEmpty();
     }
 
     /**
      * Messages that arrived before this number were in the key queues while this node owned them.
      */
-    void keptUntil(long arrival) {
-        keptUntil = arrival;
+    void ownedUntil(long arrival) {
+        ownedUntil = arrival;
     }
 
     /**
@@ -124,20 +124,20 @@ final class RemoteSession implements Recipient {
         return hold != null
                 ? Frame.Lane.RETURNED
                 : Math.clamp(
-                        keptUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
+                        ownedUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
     }
 
     /** Sets the member, before other threads can see this session. */
-    void member(Member made) {
-        member = made;
+    void member(Member value) {
+        member = value;
     }
 
     Member member() {
-        Member made = member;
-        if (made == null) {
+        Member value = member;
+        if (value == null) {
             throw new IllegalStateException("not a member yet");
         }
-        return made;
+        return value;
     }
 
     Peer peer() {
@@ -188,19 +188,21 @@ final class RemoteSession implements Recipient {
 
     @Override
     public boolean isOnline() {
-        return record.online() && peer.isReachable() && !gone && !left;
+        return record.online() && peer.isReachable() && !reportedOffline && !left;
     }
 
     @Override
     public @Nullable Attachment attachment() {
         MemberRecord now = record;
-        return isOnline() ? new Attachment(peer.name(), now.window(), now.largest()) : null;
+        return isOnline()
+                ? new Attachment(peer.name(), now.window(), now.maximumPacketSize())
+                : null;
     }
 
     /** Whether its node would queue messages for it while it is offline. */
     @Override
     public boolean isPersistent() {
-        return record.outlives() && peer.isReachable() && !gone && !paused;
+        return record.persistent() && peer.isReachable() && !reportedOffline && !paused;
     }
 
     @Override
@@ -216,16 +218,16 @@ final class RemoteSession implements Recipient {
     /** Applies a changed registry record. The caller must refresh the group. */
     synchronized void update(MemberRecord next) {
         record = next;
-        gone = false;
-        reconsider();
+        reportedOffline = false;
+        syncWindow();
     }
 
     /** Opens or closes the window to match {@link #isOnline}. The caller must refresh the group. */
-    synchronized void reconsider() {
-        boolean there = isOnline();
-        if (there && !open) {
+    synchronized void syncWindow() {
+        boolean online = isOnline();
+        if (online && !open) {
             open(record.window());
-        } else if (!there && open) {
+        } else if (!online && open) {
             close();
         }
     }
@@ -241,13 +243,13 @@ final class RemoteSession implements Recipient {
     private void open(int credit) {
         open = true;
         paused = false;
-        begin(credit);
+        startEpoch(credit);
     }
 
-    private void begin(int credit) {
+    private void startEpoch(int credit) {
         granted = credit;
         answered = 0;
-        told = credit;
+        reportedCredit = credit;
         window.open(credit);
     }
 
@@ -261,9 +263,9 @@ final class RemoteSession implements Recipient {
      * Pauses an ordered group until this epoch's messages are answered, so that none is overtaken.
      */
     private void fence() {
-        long underWay = granted - window.suspend() - answered;
-        if (underWay > 0 && member().group().hasSuccession()) {
-            fences.put(window.epoch(), underWay);
+        long inFlight = granted - window.suspend() - answered;
+        if (inFlight > 0 && member().group().hasSuccession()) {
+            fences.put(window.epoch(), inFlight);
             member().group().awaitReturns();
         }
     }
@@ -271,85 +273,85 @@ final class RemoteSession implements Recipient {
     /**
      * Handles the acceptance of a message that holds a credit.
      *
-     * @param order the answer's sequence number. Shards process answers independently, so a later
-     *     report may already have been applied.
+     * @param sequence the answer's sequence number. Shards process answers independently, so a
+     *     later report may already have been applied.
      */
-    synchronized Effect accepted(long view, int free, long order) {
-        if (!isCurrent(view)) {
-            return passed(view);
+    synchronized Effect accepted(long epoch, int free, long sequence) {
+        if (!isCurrent(epoch)) {
+            return countFenced(epoch);
         }
         answered++;
-        hears(free, order);
-        return level();
+        recordReport(free, sequence);
+        return adjustWindow();
     }
 
-    private void hears(int free, long order) {
-        if (order > toldAt) {
-            toldAt = order;
-            told = free;
+    private void recordReport(int free, long sequence) {
+        if (sequence > reportSequence) {
+            reportSequence = sequence;
+            reportedCredit = free;
         }
     }
 
     /** Applies a credit update from its node. */
-    synchronized Effect room(int free, long order) {
-        gone = false;
+    synchronized Effect updateCredit(int free, long sequence) {
+        reportedOffline = false;
         paused = false;
-        hears(free, order);
+        recordReport(free, sequence);
         if (open) {
-            return level();
+            return adjustWindow();
         }
         if (isOnline()) {
             open(free);
-            return free > 0 ? Effect.ROOM : Effect.NOTHING;
+            return free > 0 ? Effect.CREDIT : Effect.NOTHING;
         }
         return Effect.NOTHING;
     }
 
     /** Sets the window's free credit to the reported credit minus the messages in flight. */
-    private Effect level() {
+    private Effect adjustWindow() {
         probes = 0;
         boolean none = window.free() == 0;
-        int more = window.adjust((int) (told - granted + answered));
+        int more = window.adjust((int) (reportedCredit - granted + answered));
         granted += more;
-        return none && more > 0 ? Effect.ROOM : Effect.NOTHING;
+        return none && more > 0 ? Effect.CREDIT : Effect.NOTHING;
     }
 
     /** Handles a refusal: the member is full, unless a later report gave it credit. */
-    synchronized Effect refused(long view, long order) {
-        if (!isCurrent(view)) {
+    synchronized Effect refused(long epoch, long sequence) {
+        if (!isCurrent(epoch)) {
             // Its node cannot queue for it either, so it is tried again only after a pause.
-            pause(view);
+            pause(epoch);
             return Effect.NOTHING;
         }
-        hears(0, order);
+        recordReport(0, sequence);
         fence();
-        begin(told);
-        return told > 0 ? Effect.ROOM : Effect.NOTHING;
+        startEpoch(reportedCredit);
+        return reportedCredit > 0 ? Effect.CREDIT : Effect.NOTHING;
     }
 
     /** Stops sending until {@link #resume}, for a failure that no credit update will follow. */
-    synchronized void pause(long view) {
-        boolean news = view == window.epoch();
-        if (isCurrent(view)) {
+    synchronized void pause(long epoch) {
+        boolean current = epoch == window.epoch();
+        if (isCurrent(epoch)) {
             fence();
-            begin(0);
+            startEpoch(0);
         }
-        if (news) {
+        if (current) {
             paused = true;
             peer.pause(this);
         }
     }
 
     /** Marks it offline; true if that is a change and no later report contradicts it. */
-    synchronized boolean lost(long view, long order) {
-        if (view != window.epoch() || gone) {
+    synchronized boolean markOffline(long epoch, long sequence) {
+        if (epoch != window.epoch() || reportedOffline) {
             return false;
         }
-        if (order < toldAt) {
-            refused(view, order);
+        if (sequence < reportSequence) {
+            refused(epoch, sequence);
             return false;
         }
-        gone = true;
+        reportedOffline = true;
         if (open) {
             close();
         }
@@ -366,7 +368,7 @@ final class RemoteSession implements Recipient {
             int more = window.adjust(1);
             granted += more;
         }
-        return Effect.ROOM;
+        return Effect.CREDIT;
     }
 
     /**
@@ -376,47 +378,47 @@ final class RemoteSession implements Recipient {
     synchronized Effect probe() {
         boolean idle =
                 paused
-                        || (gone && record.online())
+                        || (reportedOffline && record.online())
                         || (open && window.free() == 0 && granted == answered);
         probes = idle ? probes + 1 : 0;
         if (probes < PROBES) {
             return Effect.NOTHING;
         }
         probes = 0;
-        if (gone) {
-            gone = false;
-            reconsider();
-            return Effect.ROOM;
+        if (reportedOffline) {
+            reportedOffline = false;
+            syncWindow();
+            return Effect.CREDIT;
         }
         if (paused) {
             return resume();
         }
         granted += window.adjust(1);
-        return Effect.ROOM;
+        return Effect.CREDIT;
     }
 
     /** Releases the credit of a message that was not sent, or that is returned to the group. */
-    synchronized Effect returned(long view) {
-        if (!isCurrent(view)) {
-            return passed(view);
+    synchronized Effect returned(long epoch) {
+        if (!isCurrent(epoch)) {
+            return countFenced(epoch);
         }
-        return window.release() ? Effect.ROOM : Effect.NOTHING;
+        return window.release() ? Effect.CREDIT : Effect.NOTHING;
     }
 
-    private boolean isCurrent(long view) {
-        return open && view == window.epoch();
+    private boolean isCurrent(long epoch) {
+        return open && epoch == window.epoch();
     }
 
-    private Effect passed(long view) {
-        Long left = fences.get(view);
+    private Effect countFenced(long epoch) {
+        Long left = fences.get(epoch);
         if (left == null) {
             return Effect.NOTHING;
         }
         if (left > 1) {
-            fences.put(view, left - 1);
+            fences.put(epoch, left - 1);
             return Effect.NOTHING;
         }
-        fences.remove(view);
-        return Effect.RETURNED;
+        fences.remove(epoch);
+        return Effect.DRAINED;
     }
 }

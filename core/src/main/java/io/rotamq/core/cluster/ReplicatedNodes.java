@@ -7,8 +7,8 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.link.Channels;
-import io.rotamq.core.registry.Announcements;
 import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.share.Archive;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
@@ -28,23 +28,23 @@ public final class ReplicatedNodes {
     private final Cluster cluster;
     private final LocalNode node;
     private final Peers peers;
-    private final Announcements announcements;
+    private final RegistryAnnouncer announcer;
     private final Receipts receipts = new Receipts();
     private final InDoubtDeliveries inDoubt;
     private final Retirement retirement;
     private BiConsumer<String, String> fetchRequests = (_, _) -> {};
     private volatile Set<String> recoveringGroups = Set.of();
 
-    ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, Announcements announcements) {
+    ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, RegistryAnnouncer announcer) {
         this.cluster = cluster;
         this.node = node;
         this.peers = peers;
-        this.announcements = announcements;
+        this.announcer = announcer;
         this.inDoubt = new InDoubtDeliveries(cluster.channels());
         this.retirement =
                 new Retirement(
                         cluster.channels(),
-                        announcements,
+                        announcer,
                         new RetiringNode(),
                         cluster.ports().incarnation());
         cluster.channels().listen(Channels.ADOPTION, this::received);
@@ -67,7 +67,7 @@ public final class ReplicatedNodes {
 
     /** Whether the registry shows this node's replicated store, if it has one. */
     public boolean isAnnounced() {
-        return !cluster.settings().replicated() || announcements.isStoreAnnounced();
+        return !cluster.settings().replicated() || announcer.isStoreAnnounced();
     }
 
     /** The nodes that have lost their lease and await adoption, sorted. */
@@ -116,7 +116,7 @@ public final class ReplicatedNodes {
     public void recovering(Set<String> groups) {
         if (cluster.settings().replicated() && !groups.equals(recoveringGroups)) {
             recoveringGroups = groups;
-            cluster.onEveryShard(crossing -> crossing.lanes().reconsider(false));
+            cluster.onEveryShard(shard -> shard.keyQueues().reassignAll(false));
         }
     }
 
@@ -147,7 +147,7 @@ public final class ReplicatedNodes {
                     !cluster.isOutdated()
                             && !archive.journal().isUnavailable()
                             && liveOrLost().stream()
-                                    .allMatch(peer -> peer.isLasting() && peer.isReachable());
+                                    .allMatch(peer -> peer.isStaying() && peer.isReachable());
             receipts.expire(now, healthy, archive.journal());
         }
     }
@@ -175,16 +175,16 @@ public final class ReplicatedNodes {
     }
 
     private void grantRetirement(Peer peer, Signal request) {
-        if (cluster.knows(request.number()) && !inDoubt.awaits(peer.name())) {
+        if (cluster.hasApplied(request.number()) && !inDoubt.awaits(peer.name())) {
             afterCommitsIf(
-                    crossing -> crossing.isDoneWith(peer),
+                    shard -> shard.isDoneWith(peer),
                     () ->
                             request.reply(Signal.RETIRE_GRANTED)
                                     .send(cluster.channels(), peer.name()));
         }
     }
 
-    private void afterCommitsIf(Predicate<Crossing> condition, Runnable action) {
+    private void afterCommitsIf(Predicate<ClusterShard> condition, Runnable action) {
         AtomicInteger left = new AtomicInteger(node.shards());
         Journal.Action countDown =
                 () -> {
@@ -193,9 +193,9 @@ public final class ReplicatedNodes {
                     }
                 };
         cluster.onEveryShard(
-                crossing -> {
-                    if (condition.test(crossing)) {
-                        crossing.afterCommit(countDown);
+                shard -> {
+                    if (condition.test(shard)) {
+                        shard.afterCommit(countDown);
                     }
                 });
     }

@@ -219,7 +219,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             commit.submit();
         }
         if (accepted.remoteAcks() != null) {
-            accepted.remoteAcks().waits(onSettled);
+            accepted.remoteAcks().whenSettled(onSettled);
         }
         acknowledge(publish, accepted);
     }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     /** How often a client identifier may be contended for before its client is turned away. */
-    private static final int TRIES = 16;
+    private static final int MAXIMUM_ATTEMPTS = 16;
 
     /** Pause before the registry is asked again, in milliseconds. */
-    private static final long RETRY = 250;
+    private static final long RETRY_MILLIS = 250;
 
     /** How long an obstacle is waited out before the client is told to retry, in milliseconds. */
-    private static final long LONGEST_WAIT = 8_000;
+    private static final long MAXIMUM_WAIT_MILLIS = 8_000;
 
     private static final long POLL = 50;
 
@@ -37,16 +37,16 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     /** Why the write's outcome is unknown; null if it is known. */
     private @Nullable String doubt;
 
-    private int tries = TRIES;
+    private int tries = MAXIMUM_ATTEMPTS;
     private final long deadline;
 
     /** The party that acquires the session; called on the shard. */
     interface Requester {
         /** The record to write over the present one, which may be absent; null to give up. */
-        @Nullable OwnerRecord bid(@Nullable OwnerRecord present);
+        @Nullable OwnerRecord proposal(@Nullable OwnerRecord present);
 
         /** Why the record must not be replaced yet; null if it may. */
-        @Nullable String obstacle(SessionOwners.@Nullable Known present);
+        @Nullable String blocker(SessionOwners.@Nullable Known present);
 
         /** No write is pending until this is called with false. */
         void waiting(boolean now);
@@ -64,17 +64,17 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         this.owners = owners;
         this.loop = loop;
         this.requester = requester;
-        this.deadline = loop.now() + LONGEST_WAIT;
+        this.deadline = loop.now() + MAXIMUM_WAIT_MILLIS;
     }
 
     void begin() {
-        String obstacle = owners.obstacle();
+        String obstacle = owners.writeBlocker();
         if (obstacle != null) {
             failed(obstacle);
         } else if (!owners.hasSnapshot()) {
             // What its client published now would miss the subscribers of other nodes.
             owners.afterSnapshot(() -> loop.execute(this::begin));
-        } else if (owners.owner(clientId) == null && requester.bid(null) != null) {
+        } else if (owners.owner(clientId) == null && requester.proposal(null) != null) {
             write(null, Registry.ABSENT);
         } else {
             owners.read(clientId, this);
@@ -83,14 +83,14 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     private void write(@Nullable OwnerRecord present, long epoch) {
         SessionOwners.Known known = present == null ? null : SessionOwners.of(present, epoch);
-        boolean blocked = requester.obstacle(known) != null;
+        boolean blocked = requester.blocker(known) != null;
         requester.waiting(blocked);
         if (blocked) {
             written = null;
             loop.schedule(POLL, () -> await(known));
             return;
         }
-        OwnerRecord bid = requester.bid(present);
+        OwnerRecord bid = requester.proposal(present);
         if (bid == null || tries-- == 0) {
             requester.failed("other nodes want the session of this client");
             return;
@@ -127,7 +127,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
                 watched == null
                         ? read != null
                         : watched.epoch() > (read == null ? 0 : read.epoch());
-        String obstacle = requester.obstacle(read);
+        String obstacle = requester.blocker(read);
         if (obstacle != null && loop.now() >= deadline) {
             requester.failed(obstacle);
         } else if (obstacle == null || outdated) {
@@ -171,7 +171,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         if (doubt == null) {
             probe.run();
         } else {
-            loop.schedule(RETRY, probe);
+            loop.schedule(RETRY_MILLIS, probe);
         }
         doubt = reason;
         requester.delayed(reason);

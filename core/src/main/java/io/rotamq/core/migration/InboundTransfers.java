@@ -119,7 +119,7 @@ final class InboundTransfers {
         Runnable registered =
                 () -> {
                     timeout.cancel();
-                    accept(request, cluster.announced());
+                    accept(request, cluster.announcedRevision());
                 };
         if (!cluster.await(entry.clientId(), filters, () -> loop.execute(registered))) {
             registered.run();
@@ -202,7 +202,7 @@ final class InboundTransfers {
                     present != null
                             && present.node().equals(request.node())
                             && present.incarnation() == incarnation;
-            willPublished = present != null && present.isExecuted();
+            willPublished = present != null && present.isWillPublished();
             return claimable;
         }
 

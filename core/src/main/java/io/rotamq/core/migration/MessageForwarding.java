@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -28,7 +28,7 @@ final class MessageForwarding {
     private final SessionLifecycle sessions;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
-    private final Crossing crossing;
+    private final ClusterShard crossing;
     private int movedSessions;
     private int inFlight;
 
@@ -38,7 +38,7 @@ final class MessageForwarding {
             SessionLifecycle sessions,
             SessionSnapshots snapshots,
             ReliableSender sender,
-            Crossing crossing) {
+            ClusterShard crossing) {
         this.router = router;
         this.loop = loop;
         this.sessions = sessions;

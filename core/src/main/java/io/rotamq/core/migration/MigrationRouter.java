@@ -2,7 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -38,7 +38,7 @@ public final class MigrationRouter {
             EventLoop loop,
             SessionLifecycle sessions,
             SessionSnapshots snapshots,
-            Crossing crossing) {}
+            ClusterShard crossing) {}
 
     /** Before the shards run. */
     public MigrationRouter(
@@ -69,8 +69,8 @@ public final class MigrationRouter {
             shards.add(new SessionMigration(this, loops.get(i), participants.get(i)));
         }
         Events events = new Events();
-        cluster.ownerFacts(owners);
-        cluster.sessionFrames(events);
+        cluster.ownerListener(owners);
+        cluster.sessionListener(events);
         owners.listen(events);
         cluster.replicated()
                 .onFetchRequest(
@@ -185,7 +185,7 @@ public final class MigrationRouter {
         }
     }
 
-    private final class Events implements Cluster.SessionFrames, SessionOwners.Listener {
+    private final class Events implements Cluster.SessionListener, SessionOwners.Listener {
         @Override
         public void received(String from, Frame frame) {
             switch (frame) {
@@ -208,7 +208,7 @@ public final class MigrationRouter {
         }
 
         @Override
-        public void dead(String peer) {
+        public void peerLost(String peer) {
             onEveryShard(shard -> shard.dead(peer));
             orphans.review();
         }

@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Will;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ final class OrphanedSessions {
     private static final long RETRY = 1_000;
 
     /** How long a node has to be gone before what it left unattended is looked after. */
-    private static final long SETTLING = 500;
+    private static final long SETTLING_MILLIS = 500;
 
     private final MigrationLoop loop;
     private final SessionOwners owners;
@@ -48,7 +48,7 @@ final class OrphanedSessions {
                 () -> {
                     if (!looking) {
                         looking = true;
-                        loop.schedule(SETTLING, this::look);
+                        loop.schedule(SETTLING_MILLIS, this::look);
                     }
                 });
     }
@@ -57,7 +57,10 @@ final class OrphanedSessions {
     void review(String clientId) {
         SessionOwners.Known owner = owners.owner(clientId);
         if (owner != null && isLeft(clientId, owner.node())) {
-            loop.execute(() -> loop.schedule(SETTLING, () -> look(clientId, owner, others.live())));
+            loop.execute(
+                    () ->
+                            loop.schedule(
+                                    SETTLING_MILLIS, () -> look(clientId, owner, others.live())));
         }
     }
 
@@ -73,7 +76,8 @@ final class OrphanedSessions {
         if (isLeft(clientId, owner.node())
                 && !awaitsAdoption(owner)
                 && (known == null || known.epoch < owner.epoch())
-                && (owner.node().equals(self) || Responsible.of(clientId, live).equals(self))) {
+                && (owner.node().equals(self)
+                        || RendezvousHash.owner(clientId, live).equals(self))) {
             Orphan orphan = new Orphan(clientId, owner.epoch());
             orphans.put(clientId, orphan);
             orphan.read();
@@ -149,7 +153,7 @@ final class OrphanedSessions {
         }
 
         private void write(OwnerRecord record) {
-            OwnerRecord next = record.will() == null ? null : record.executedBy(serial, epoch);
+            OwnerRecord next = record.will() == null ? null : record.willPublishedBy(serial, epoch);
             owners.change(
                     clientId,
                     next,
@@ -176,7 +180,7 @@ final class OrphanedSessions {
         private void written(OwnerRecord before, @Nullable OwnerRecord present, long revision) {
             writing--;
             Will will = before.will();
-            if (will != null && present != null && present.executor() == serial) {
+            if (will != null && present != null && present.willPublisher() == serial) {
                 loop.publish(will, clientId);
             }
             await(present, revision);

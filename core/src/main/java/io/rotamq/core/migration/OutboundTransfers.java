@@ -72,7 +72,7 @@ final class OutboundTransfers {
         Runnable reply =
                 () -> {
                     router.fetchRequests.close(new Request(from, take.id()), willDue);
-                    sender.tell(from, Frame.Session.none(take.id(), willDue));
+                    sender.sendOnce(from, Frame.Session.none(take.id(), willDue));
                 };
         if (router.cluster.settings().replicated() && sessions.isEnding(take.clientId())) {
             loop.afterCommit(reply);
@@ -88,7 +88,7 @@ final class OutboundTransfers {
     }
 
     void dead(String peer) {
-        queue.dead(peer);
+        queue.peerLost(peer);
     }
 
     /** Evicts the requested session; null if there is none, or the request ends it. */
@@ -140,7 +140,7 @@ final class OutboundTransfers {
             } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
                 loop.schedule(RETRY_MILLIS, () -> begin(done, deadline));
             } else {
-                queue.dead(request.node());
+                queue.peerLost(request.node());
                 done.run();
                 abandon();
             }

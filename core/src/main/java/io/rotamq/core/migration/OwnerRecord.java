@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param will to be published if the node is lost; whose write takes it out of the record decides
  *     on it, and nobody else
  * @param replaced what stood there before, if another wrote that; else null
- * @param executor 0, or the serial of whoever took the owner for dead and published the will
+ * @param willPublisher 0, or the serial of whoever took the owner for dead and published the will
  * @param source the replicated node that has the session until the owner has stored it; else null
  */
 record OwnerRecord(
@@ -27,16 +27,16 @@ record OwnerRecord(
         long expiry,
         @Nullable Will will,
         @Nullable Replaced replaced,
-        long executor,
+        long willPublisher,
         @Nullable String source) {
     /** Bytes of payload and properties; a larger will is known to the node of its client alone. */
-    private static final int LARGEST_WILL = 128 * 1_024;
+    private static final int MAXIMUM_WILL_BYTES = 128 * 1_024;
 
     /** The previous owner's last write, from which it learns the outcome of an unanswered one. */
     record Replaced(long serial, long epoch) {}
 
     OwnerRecord {
-        if (will != null && will.payload().length + will.properties().length > LARGEST_WILL) {
+        if (will != null && will.payload().length + will.properties().length > MAXIMUM_WILL_BYTES) {
             will = null;
         }
     }
@@ -76,17 +76,17 @@ record OwnerRecord(
     }
 
     /** This record of that epoch, its will taken out by another node. */
-    OwnerRecord executedBy(long other, long epoch) {
+    OwnerRecord willPublishedBy(long other, long epoch) {
         return new OwnerRecord(node, incarnation, serial, expiry, null, last(epoch), other, source);
     }
 
     private @Nullable Replaced last(long epoch) {
-        return isExecuted() ? replaced : new Replaced(serial, epoch);
+        return isWillPublished() ? replaced : new Replaced(serial, epoch);
     }
 
     /** Whether the owner was taken for dead, and the will published for it. */
-    boolean isExecuted() {
-        return executor != 0;
+    boolean isWillPublished() {
+        return willPublisher != 0;
     }
 
     /**
@@ -95,7 +95,7 @@ record OwnerRecord(
      * @param epoch of this record
      */
     long lastWriteOf(long writer, long epoch) {
-        if (serial == writer && !isExecuted()) {
+        if (serial == writer && !isWillPublished()) {
             return epoch;
         }
         return replaced != null && replaced.serial() == writer ? replaced.epoch() : 0;
@@ -115,28 +115,28 @@ record OwnerRecord(
     }
 
     /** Identifies this will of this ownership between nodes; 0 without a will. */
-    long seal() {
+    long willFingerprint() {
         return will == null
                 ? 0
                 : (serial ^ (long) describe(will, new Facts()).toString().hashCode() << 1) | 1;
     }
 
     static OwnerRecord parse(String text) {
-        Facts facts = Facts.parse(text);
-        long replacedAt = facts.number("replaced-epoch", 0);
+        Facts fields = Facts.parse(text);
+        long replacedAt = fields.number("replaced-epoch", 0);
         return new OwnerRecord(
-                facts.text("node", ""),
-                facts.number("incarnation", 0),
-                facts.number("serial", 0),
-                facts.number("expiry", 0),
-                will(facts),
-                replacedAt == 0 ? null : new Replaced(facts.number("replaced", 0), replacedAt),
-                facts.number("executor", 0),
-                facts.text("source"));
+                fields.text("node", ""),
+                fields.number("incarnation", 0),
+                fields.number("serial", 0),
+                fields.number("expiry", 0),
+                will(fields),
+                replacedAt == 0 ? null : new Replaced(fields.number("replaced", 0), replacedAt),
+                fields.number("executor", 0),
+                fields.text("source"));
     }
 
-    private static @Nullable Will will(Facts facts) {
-        String topic = facts.text("will");
+    private static @Nullable Will will(Facts fields) {
+        String topic = fields.text("will");
         TopicName name =
                 topic == null ? null : TopicName.parse(topic.getBytes(StandardCharsets.UTF_8));
         if (name == null) {
@@ -144,18 +144,18 @@ record OwnerRecord(
         }
         return new Will(
                 name,
-                bytes(facts, "will-payload"),
-                (int) facts.number("will-qos", 0),
-                facts.number("will-retain", 0) != 0,
-                facts.number("will-delay", 0),
-                facts.number("will-expiry", -1),
-                bytes(facts, "will-properties"),
-                facts.text("will-user"));
+                bytes(fields, "will-payload"),
+                (int) fields.number("will-qos", 0),
+                fields.number("will-retain", 0) != 0,
+                fields.number("will-delay", 0),
+                fields.number("will-expiry", -1),
+                bytes(fields, "will-properties"),
+                fields.text("will-user"));
     }
 
-    private static byte[] bytes(Facts facts, String name) {
+    private static byte[] bytes(Facts fields, String name) {
         try {
-            return Base64.getUrlDecoder().decode(facts.text(name, ""));
+            return Base64.getUrlDecoder().decode(fields.text(name, ""));
         } catch (IllegalArgumentException e) {
             // Damaged: one record must not stop the node.
             return new byte[0];
@@ -164,31 +164,31 @@ record OwnerRecord(
 
     @Override
     public String toString() {
-        Facts facts =
+        Facts fields =
                 new Facts()
                         .with("node", node)
                         .with("incarnation", incarnation)
                         .with("serial", serial)
                         .with("expiry", expiry);
         if (replaced != null) {
-            facts.with("replaced", replaced.serial()).with("replaced-epoch", replaced.epoch());
+            fields.with("replaced", replaced.serial()).with("replaced-epoch", replaced.epoch());
         }
         if (source != null) {
-            facts.with("source", source);
+            fields.with("source", source);
         }
-        if (isExecuted()) {
-            facts.with("executor", executor);
+        if (isWillPublished()) {
+            fields.with("executor", willPublisher);
         }
         if (will != null && will.username() != null) {
             // Not part of the seal, which nodes that do not know this field must compute alike.
-            facts.with("will-user", will.username());
+            fields.with("will-user", will.username());
         }
-        return (will == null ? facts : describe(will, facts)).toString();
+        return (will == null ? fields : describe(will, fields)).toString();
     }
 
-    private static Facts describe(Will last, Facts facts) {
+    private static Facts describe(Will last, Facts fields) {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        return facts.with("will", last.topic().toString())
+        return fields.with("will", last.topic().toString())
                 .with("will-payload", base64.encodeToString(last.payload()))
                 .with("will-qos", last.qos())
                 .with("will-retain", last.retain() ? 1 : 0)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ownership implements Registration {
     /** How long to wait before the registry is asked again, in milliseconds. */
-    private static final long RETRY = 500;
+    private static final long RETRY_MILLIS = 500;
 
     private final String clientId;
     private final SessionOwners owners;
@@ -28,7 +28,7 @@ final class Ownership implements Registration {
     private final Deque<Step> steps = new ArrayDeque<>(0);
 
     /** Seals of wills that another node has taken out of the record. */
-    private final List<Long> forfeited = new ArrayList<>(0);
+    private final List<Long> takenWills = new ArrayList<>(0);
 
     private OwnerRecord written;
     private long epoch;
@@ -42,10 +42,11 @@ final class Ownership implements Registration {
      * A change that is to be made.
      *
      * @param record null to remove it
-     * @param seal of a will that is due
+     * @param willFingerprint of a will that is due
      * @param publish publishes that will; null if there is none
      */
-    private record Step(@Nullable OwnerRecord record, long seal, @Nullable Runnable publish) {}
+    private record Step(
+            @Nullable OwnerRecord record, long willFingerprint, @Nullable Runnable publish) {}
 
     Ownership(
             String clientId,
@@ -65,8 +66,8 @@ final class Ownership implements Registration {
     }
 
     /** Whether another node has published the will since the acquisition. */
-    boolean hasForfeitedWill() {
-        return !forfeited.isEmpty();
+    boolean isWillTaken() {
+        return !takenWills.isEmpty();
     }
 
     /** Whether a change has found that the record is somebody else's, or gone. */
@@ -81,14 +82,16 @@ final class Ownership implements Registration {
 
     @Override
     public boolean hasExposed(Will will) {
-        long seal = written.with(0, will).seal();
+        long seal = written.with(0, will).willFingerprint();
         return seal != 0
-                && (seal == written.seal() || seal == sealUnderWay() || forfeited.contains(seal));
+                && (seal == written.willFingerprint()
+                        || seal == sealUnderWay()
+                        || takenWills.contains(seal));
     }
 
     private long sealUnderWay() {
         OwnerRecord next = steps.isEmpty() ? null : steps.element().record();
-        return next == null ? 0 : next.seal();
+        return next == null ? 0 : next.willFingerprint();
     }
 
     @Override
@@ -110,7 +113,7 @@ final class Ownership implements Registration {
 
     @Override
     public void claim(long expiry, Will will, Runnable publish) {
-        long seal = written.with(expiry, will).seal();
+        long seal = written.with(expiry, will).willFingerprint();
         owners.dueWills().add(seal);
         add(new Step(written.with(expiry, null), seal, publish));
     }
@@ -185,7 +188,7 @@ final class Ownership implements Registration {
 
     private void retry() {
         if (inDoubt) {
-            loop.schedule(RETRY, this::write);
+            loop.schedule(RETRY_MILLIS, this::write);
         } else {
             inDoubt = true;
             write();
@@ -213,7 +216,7 @@ final class Ownership implements Registration {
         lost = record == null;
         written = record == null ? written.with(0, null) : record;
         if (written.will() != null) {
-            forfeited.clear();
+            takenWills.clear();
         }
         settle(step);
         steps.remove();
@@ -221,8 +224,8 @@ final class Ownership implements Registration {
 
     private void settle(Step step) {
         Runnable publish = step.publish();
-        if (publish != null && !forfeited.remove(Long.valueOf(step.seal()))) {
-            owners.dueWills().take(step.seal());
+        if (publish != null && !takenWills.remove(Long.valueOf(step.willFingerprint()))) {
+            owners.dueWills().take(step.willFingerprint());
             publish.run();
         }
     }
@@ -235,10 +238,10 @@ final class Ownership implements Registration {
             next();
             return;
         }
-        forfeit(written.seal());
+        forfeit(written.willFingerprint());
         if (inDoubt && own == 0) {
             forfeit(sealUnderWay());
-            forfeited.forEach(_ -> loop.countUncertainWill());
+            takenWills.forEach(_ -> loop.countUncertainWill());
         }
         inDoubt = false;
         written = written.with(written.expiry(), null);
@@ -256,7 +259,7 @@ final class Ownership implements Registration {
 
     private void forfeit(long seal) {
         if (seal != 0) {
-            forfeited.add(seal);
+            takenWills.add(seal);
         }
     }
 }

@@ -111,7 +111,7 @@ final class OwnershipReconciler {
                     entry.session().expiryInterval(),
                     present -> present == null || owners.isOwn(present),
                     null);
-        } else if (owner.executed()) {
+        } else if (owner.willPublished()) {
             owned.discardPublishedWill(entry);
         }
     }

@@ -67,8 +67,8 @@ final class PeerView {
     }
 
     /** Whether this view includes that revision of the registry. */
-    boolean knows(long revision) {
-        return cluster.knows(revision);
+    boolean hasApplied(long revision) {
+        return cluster.hasApplied(revision);
     }
 
     /** False if the link does not take the frame now. */
@@ -91,19 +91,19 @@ final class PeerView {
             return move.incarnation() == cluster.ports().incarnation();
         }
         NodeRecord process = cluster.replicated().process(owner.node());
-        return !knows(owner.epoch())
+        return !hasApplied(owner.epoch())
                 || (process != null && process.incarnation() == move.incarnation());
     }
 
     /** Why a session with this owner cannot be claimed yet; null if it can. */
-    @Nullable String claimObstacle(SessionOwners.@Nullable Known owner) {
+    @Nullable String claimBlocker(SessionOwners.@Nullable Known owner) {
         if (!cluster.replicated().isAnnounced()) {
             return "this node is not registered yet: connect again";
         }
         if (owner == null || !owner.persistent()) {
             return null;
         }
-        if (isMoving(owner) || (cluster.settings().replicated() && !knows(owner.epoch()))) {
+        if (isMoving(owner) || (cluster.settings().replicated() && !hasApplied(owner.epoch()))) {
             return "the session is moving between nodes: connect again";
         }
         return isReplicated(owner) && !isReachable(owner.holder())

@@ -162,7 +162,7 @@ final class PendingAcquisitions {
         }
 
         @Override
-        public @Nullable OwnerRecord bid(@Nullable OwnerRecord present) {
+        public @Nullable OwnerRecord proposal(@Nullable OwnerRecord present) {
             if (!free.test(present)) {
                 return null;
             }
@@ -181,11 +181,11 @@ final class PendingAcquisitions {
         }
 
         @Override
-        public @Nullable String obstacle(SessionOwners.@Nullable Known present) {
+        public @Nullable String blocker(SessionOwners.@Nullable Known present) {
             if (present == null && awaitsRecord()) {
                 return "the session's record is being restored: connect again";
             }
-            return peers.claimObstacle(present);
+            return peers.claimBlocker(present);
         }
 
         /** Whether a replicated session may exist although it has no record. */

@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 /** Retries session frames while the link is full or down. Owned by a shard. */
 final class ReliableSender {
     /** Bytes of a session that go in one frame. */
-    private static final int PIECE = 256 * 1_024;
+    private static final int CHUNK_BYTES = 256 * 1_024;
 
     /** The last one is repeated, and so kept small. */
-    private static final int LAST_PIECE = 4 * 1_024;
+    private static final int LAST_CHUNK_BYTES = 4 * 1_024;
 
     /** How long a node is tried after the last piece that was new to it, in milliseconds. */
-    static final long TIMEOUT = 30_000;
+    static final long TIMEOUT_MILLIS = 30_000;
 
     /** The first and the longest pause before a question is repeated, in milliseconds. */
-    private static final long REPEAT = 500;
+    private static final long REPEAT_MILLIS = 500;
 
     private static final long SLOWEST = 4_000;
 
     /** Pause before a stream is tried that took nothing, in milliseconds. */
-    private static final long SOON = 20;
+    private static final long RETRY_MILLIS = 20;
 
     private final MigrationLoop loop;
     private final PeerView others;
@@ -44,13 +44,13 @@ final class ReliableSender {
     }
 
     /** Sends a frame once, as soon as the link takes it. */
-    void tell(String to, Frame frame) {
-        tell(to, frame, loop.now() + SLOWEST);
+    void sendOnce(String to, Frame frame) {
+        sendOnce(to, frame, loop.now() + SLOWEST);
     }
 
-    private void tell(String to, Frame frame, long deadline) {
+    private void sendOnce(String to, Frame frame, long deadline) {
         if (!others.send(to, frame) && loop.now() < deadline) {
-            loop.schedule(SOON, () -> tell(to, frame, deadline));
+            loop.schedule(RETRY_MILLIS, () -> sendOnce(to, frame, deadline));
         }
     }
 
@@ -86,7 +86,7 @@ final class ReliableSender {
     }
 
     /** Nobody answers for the node any more. */
-    void dead(String node) {
+    void peerLost(String node) {
         open.keySet().stream()
                 .filter(each -> each.node().equals(node))
                 .toList()
@@ -109,8 +109,8 @@ final class ReliableSender {
         private final Request request;
         private final List<Frame> frames;
         private final Consumer<Frame.Moved> answered;
-        private long deadline = loop.now() + TIMEOUT;
-        private long pause = REPEAT;
+        private long deadline = loop.now() + TIMEOUT_MILLIS;
+        private long pause = REPEAT_MILLIS;
         private long stream;
         private int next;
         private int furthest;
@@ -137,10 +137,10 @@ final class ReliableSender {
             }
             if (next > furthest) {
                 furthest = next;
-                deadline = loop.now() + TIMEOUT;
+                deadline = loop.now() + TIMEOUT_MILLIS;
             }
             if (next < frames.size()) {
-                timer = loop.schedule(SOON, this::send);
+                timer = loop.schedule(RETRY_MILLIS, this::send);
                 return;
             }
             next--;
@@ -156,7 +156,7 @@ final class ReliableSender {
         List<Luggage.Item> items = snapshot.items();
         int left = items.size();
         for (Luggage.Item item : items) {
-            if (size >= (--left > 0 ? PIECE : LAST_PIECE)) {
+            if (size >= (--left > 0 ? CHUNK_BYTES : LAST_CHUNK_BYTES)) {
                 frames.add(framing.wrap(piece, false));
                 piece = new ArrayList<>();
                 size = 0;

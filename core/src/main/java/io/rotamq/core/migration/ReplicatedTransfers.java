@@ -6,7 +6,7 @@ import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RendezvousHash;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -148,9 +148,9 @@ final class ReplicatedTransfers {
         if (!isFrozen(entry)) {
             return;
         }
-        List<String> successors = router.cluster.heirs();
+        List<String> successors = router.cluster.successors();
         if (!successors.isEmpty() && !entry.isSuperseded()) {
-            int preferred = successors.indexOf(Responsible.of(entry.clientId(), successors));
+            int preferred = successors.indexOf(RendezvousHash.owner(entry.clientId(), successors));
             new Signal(Signal.FETCH_SESSION, 0, entry.clientId())
                     .send(
                             router.cluster.channels(),

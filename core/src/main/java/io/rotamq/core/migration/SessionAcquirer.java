@@ -135,7 +135,7 @@ final class SessionAcquirer {
         SessionEntry entry = sessions.find(clientId);
         if (entry != null) {
             unfreeze(entry);
-            if (before.isExecuted() || ownership.hasForfeitedWill()) {
+            if (before.isWillPublished() || ownership.isWillTaken()) {
                 owned.discardPublishedWill(entry);
             }
             entry.registration(ownership);
@@ -182,7 +182,7 @@ final class SessionAcquirer {
     private static boolean hasOtherWill(@Nullable OwnerRecord before, SessionEntry entry) {
         return before != null
                 && before.source() != null
-                && before.seal() != before.with(0, entry.will()).seal();
+                && before.willFingerprint() != before.with(0, entry.will()).willFingerprint();
     }
 
     private void resume(SessionEntry entry, Ownership ownership) {

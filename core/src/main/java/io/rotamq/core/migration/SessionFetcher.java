@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionFetcher {
     /** Milliseconds between attempts to send the request. */
-    private static final long SOON = 20;
+    private static final long RETRY_MILLIS = 20;
 
     /** How long a stream that broke may take to come back, in milliseconds. */
-    private static final long GRACE = 300;
+    private static final long RECONNECT_MILLIS = 300;
 
     /** Milliseconds between liveness checks, and between repeated requests. */
-    private static final long LOOK = 100;
+    private static final long POLL_MILLIS = 100;
 
     private static final long REMIND = 500;
 
     /** How long a session is waited for that is promised, in milliseconds. */
-    private static final long LONGEST = 300_000;
+    private static final long MAXIMUM_WAIT_MILLIS = 300_000;
 
     private final MigrationLoop loop;
     private final PeerView others;
@@ -71,7 +71,8 @@ final class SessionFetcher {
      * @param clean whether the session is to end there
      */
     void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
-        Frame.Take question = new Frame.Take(loop.request(), clientId, epoch, clean, before.seal());
+        Frame.Take question =
+                new Frame.Take(loop.request(), clientId, epoch, clean, before.willFingerprint());
         start(new Fetch(before, question, found, null));
     }
 
@@ -92,7 +93,7 @@ final class SessionFetcher {
                         clientId,
                         epoch,
                         mode == FetchMode.CLEAN,
-                        offline ? ReplicatedTransfers.KEEP_WILL : before.seal());
+                        offline ? ReplicatedTransfers.KEEP_WILL : before.willFingerprint());
         start(
                 new Fetch(
                         offline ? before.with(before.expiry(), null) : before,
@@ -107,22 +108,22 @@ final class SessionFetcher {
     }
 
     /** A piece of a session that was asked for. */
-    void received(String from, Frame.Session piece) {
-        Request request = new Request(from, piece.id());
+    void received(String from, Frame.Session chunk) {
+        Request request = new Request(from, chunk.id());
 
         Fetch fetch = open.get(request);
         if (fetch != null) {
-            fetch.add(piece);
-        } else if (piece.last()
-                && !piece.items().isEmpty()
+            fetch.add(chunk);
+        } else if (chunk.last()
+                && !chunk.items().isEmpty()
                 && !replies.repeat(request, true, sender)) {
             // An earlier process asked.
-            sender.tell(from, new Frame.Moved(piece.id(), Frame.Verdict.GONE, 0));
+            sender.sendOnce(from, new Frame.Moved(chunk.id(), Frame.Verdict.GONE, 0));
         }
     }
 
     /** What was asked of a node that is gone is never answered. */
-    void dead(String node) {
+    void peerLost(String node) {
         open.values().stream()
                 .filter(each -> each.request.node().equals(node))
                 .toList()
@@ -174,17 +175,19 @@ final class SessionFetcher {
             }
             long left = alive + toleratedSilence() - now;
             if (left <= 0
-                    || now - answered >= Math.max(timeout, ReliableSender.TIMEOUT)
-                    || now - begun >= LONGEST) {
+                    || now - answered >= Math.max(timeout, ReliableSender.TIMEOUT_MILLIS)
+                    || now - begun >= MAXIMUM_WAIT_MILLIS) {
                 giveUp();
             } else {
-                timer = loop.schedule(Math.min(left, asked ? LOOK : SOON), this::look);
+                timer =
+                        loop.schedule(
+                                Math.min(left, asked ? POLL_MILLIS : RETRY_MILLIS), this::look);
             }
         }
 
         private void observe(long now) {
             String node = request.node();
-            if (now - looked > LOOK + timeout / 2) {
+            if (now - looked > POLL_MILLIS + timeout / 2) {
                 // This node was paused, not the peer.
                 alive = now;
             } else if (isWanted() && (promised || others.isReachable(node))) {
@@ -201,7 +204,7 @@ final class SessionFetcher {
         private void ask(long now) {
             if (others.send(request.node(), asked ? new Frame.Reminder(question) : question)) {
                 if (!asked) {
-                    alive = Math.max(alive, now + GRACE - timeout);
+                    alive = Math.max(alive, now + RECONNECT_MILLIS - timeout);
                 }
                 asked = true;
                 askAgain = now + REMIND;
@@ -215,26 +218,26 @@ final class SessionFetcher {
                     others.isReachable(node)
                             || others.isExpected(node)
                             || others.silence(node) < timeout
-                            || !others.knows(question.epoch());
+                            || !others.hasApplied(question.epoch());
             if (asked || soon) {
                 return timeout;
             }
-            return others.isLive(node) ? GRACE : 0;
+            return others.isLive(node) ? RECONNECT_MILLIS : 0;
         }
 
-        void add(Frame.Session piece) {
+        void add(Frame.Session chunk) {
             boolean knows = others.process(request.node()) == before.incarnation();
-            if (knows && piece.willDue()) {
+            if (knows && chunk.willDue()) {
                 publishWill();
             }
             promised = true;
             answered = loop.now();
-            if (isWanted() || !piece.items().isEmpty()) {
+            if (isWanted() || !chunk.items().isEmpty()) {
                 alive = answered;
             }
-            items.addAll(piece.items());
-            boolean none = piece.last() && piece.items().isEmpty();
-            Luggage snapshot = piece.last() && !none ? Luggage.read(items) : null;
+            items.addAll(chunk.items());
+            boolean none = chunk.last() && chunk.items().isEmpty();
+            Luggage snapshot = chunk.last() && !none ? Luggage.read(items) : null;
             if (snapshot == null && !none) {
                 // More is to come; what a stream lost is sent again.
                 return;

@@ -100,7 +100,7 @@ public final class SessionMigration {
     /** False if the requester did not know the session to be replicated, and owns it outright. */
     private boolean takeReplicated(SessionEntry entry, String from, Frame.Take take) {
         SessionOwners.Known owner = router.owners.owner(take.clientId());
-        if (owner == null ? !router.peers.knows(take.epoch()) : owner.epoch() < take.epoch()) {
+        if (owner == null ? !router.peers.hasApplied(take.epoch()) : owner.epoch() < take.epoch()) {
             awaitWatch(from, take);
         } else if (replicated.isCurrent(from, take)) {
             owned.remove(take.clientId());
@@ -187,10 +187,10 @@ public final class SessionMigration {
     }
 
     void dead(String peer) {
-        fetcher.dead(peer);
+        fetcher.peerLost(peer);
         inbound.dead(peer);
         outbound.dead(peer);
-        sender.dead(peer);
+        sender.peerLost(peer);
     }
 
     private final class AcquisitionResults implements PendingAcquisitions.Outcome {

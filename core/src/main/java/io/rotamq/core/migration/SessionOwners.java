@@ -1,11 +1,11 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.cluster.Cluster.OwnerFacts;
+import io.rotamq.core.cluster.Cluster.OwnerListener;
 import io.rotamq.core.lifecycle.DueWills;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Which node owns the session of which client, as the registry says. Any thread: what is known is
  * one map, answers come on the registry's threads.
  */
-final class SessionOwners implements OwnerFacts {
+final class SessionOwners implements OwnerListener {
     /** Spreads serials over all numbers. */
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
@@ -62,14 +62,14 @@ final class SessionOwners implements OwnerFacts {
      * What is known of an owner.
      *
      * @param epoch revision of the record
-     * @param executed whether the node was taken for dead, and the will published
+     * @param willPublished whether the node was taken for dead, and the will published
      * @param rolledBack whether another node wrote it, after a failed migration
      * @param move null unless the session is being fetched from a replicated node
      */
     record Known(
             String node,
             long epoch,
-            boolean executed,
+            boolean willPublished,
             boolean persistent,
             boolean hasWill,
             boolean rolledBack,
@@ -211,7 +211,7 @@ final class SessionOwners implements OwnerFacts {
 
     /** Whether the will is due that a record of this node held, of a session that is over. */
     boolean leftWillDue(OwnerRecord own, boolean clean) {
-        return isOfThisProcess(own) ? dueWills.take(own.seal()) : own.isWillDue(clean);
+        return isOfThisProcess(own) ? dueWills.take(own.willFingerprint()) : own.isWillDue(clean);
     }
 
     String self() {
@@ -219,7 +219,7 @@ final class SessionOwners implements OwnerFacts {
     }
 
     /** Why the registry cannot be written now; null if it can. */
-    @Nullable String obstacle() {
+    @Nullable String writeBlocker() {
         return registry.state() instanceof Registry.State.Unreachable(String why) ? why : null;
     }
 
@@ -368,7 +368,7 @@ final class SessionOwners implements OwnerFacts {
             case Registry.Change.Written(Entry entry) -> {
                 Known now = of(entry);
                 learn(clientId, now);
-                if (now.executed() || now.rolledBack() || !now.node().equals(self)) {
+                if (now.willPublished() || now.rolledBack() || !now.node().equals(self)) {
                     listener.changed(clientId);
                 }
             }
@@ -393,11 +393,11 @@ final class SessionOwners implements OwnerFacts {
     static Known of(OwnerRecord record, long epoch) {
         String source = record.source();
         OwnerRecord.Replaced replaced = record.replaced();
-        long after = replaced == null || record.isExecuted() ? 0 : replaced.epoch();
+        long after = replaced == null || record.isWillPublished() ? 0 : replaced.epoch();
         return new Known(
                 record.node(),
                 epoch,
-                record.isExecuted(),
+                record.isWillPublished(),
                 record.isPersistent(),
                 record.will() != null,
                 record.isRolledBack(),
@@ -405,11 +405,11 @@ final class SessionOwners implements OwnerFacts {
     }
 
     private static String key(String clientId) {
-        return new Keys.OfOwner(clientId).text();
+        return new RegistryKey.OfOwner(clientId).text();
     }
 
     private static String clientId(String key) {
-        return Keys.parse(key) instanceof Keys.OfOwner(String id) ? id : "";
+        return RegistryKey.parse(key) instanceof RegistryKey.OfOwner(String id) ? id : "";
     }
 
     @Override

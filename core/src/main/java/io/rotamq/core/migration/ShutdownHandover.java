@@ -7,7 +7,7 @@ import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RendezvousHash;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ final class ShutdownHandover {
 
     /** Offers more sessions; true once all are accepted. */
     boolean proceed() {
-        boolean hasSuccessor = !cluster.heirs().isEmpty();
+        boolean hasSuccessor = !cluster.successors().isEmpty();
         for (SessionEntry entry : sessions.all()) {
             if (!hasSuccessor || offers.size() >= MAXIMUM_OFFERS || bytes() >= MAXIMUM_BYTES) {
                 break;
@@ -105,14 +105,14 @@ final class ShutdownHandover {
 
     private void offer(SessionEntry entry, int refusals) {
         String clientId = entry.clientId();
-        List<String> successors = cluster.heirs();
+        List<String> successors = cluster.successors();
         if (successors.isEmpty()) {
             Offer unsent = new Offer(entry, new Request("", loop.request()), 0, refusals);
             offers.put(clientId, unsent);
             retry(unsent);
             return;
         }
-        int preferred = successors.indexOf(Responsible.of(clientId, successors));
+        int preferred = successors.indexOf(RendezvousHash.owner(clientId, successors));
         String successor = successors.get((preferred + refusals) % successors.size());
         Luggage snapshot = snapshots.snapshot(entry);
         Offer offer =

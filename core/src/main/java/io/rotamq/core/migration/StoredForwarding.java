@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.cluster.Crossing;
+import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.SessionRecord.Custody;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame;
@@ -22,7 +22,7 @@ final class StoredForwarding {
     private final MigrationLoop loop;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
-    private final Crossing crossing;
+    private final ClusterShard crossing;
     private int active;
 
     StoredForwarding(
@@ -30,7 +30,7 @@ final class StoredForwarding {
             MigrationLoop loop,
             SessionSnapshots snapshots,
             ReliableSender sender,
-            Crossing crossing) {
+            ClusterShard crossing) {
         this.router = router;
         this.loop = loop;
         this.snapshots = snapshots;
@@ -113,7 +113,7 @@ final class StoredForwarding {
                 boolean awaited =
                         router.peers.isLive(owner.holder())
                                 || router.peers.isReplicated(owner)
-                                || !router.peers.knows(owner.epoch());
+                                || !router.peers.hasApplied(owner.epoch());
                 reply.accept(awaited ? Frame.Verdict.NOT_OWNER : Frame.Verdict.UNSTORABLE);
             }
         }

@@ -55,7 +55,7 @@ final class TransferQueue {
     }
 
     /** The process that asked is gone, or given up. */
-    void dead(String node) {
+    void peerLost(String node) {
         Line line = lines.remove(node);
         while (line != null && !line.waiting.isEmpty()) {
             line.next().transfer().abandon();

@@ -27,7 +27,7 @@ final class TransferReplies {
         Request request = new Request(to, verdict.id());
         open.remove(request);
         given.put(request, verdict);
-        sender.tell(to, verdict);
+        sender.sendOnce(to, verdict);
     }
 
     /** It is certain that nothing of it is taken. */
@@ -39,7 +39,7 @@ final class TransferReplies {
     synchronized boolean repeat(Request request, boolean last, ReliableSender sender) {
         Frame.Moved verdict = given.get(request);
         if (verdict != null && last) {
-            sender.tell(request.node(), verdict);
+            sender.sendOnce(request.node(), verdict);
         }
         return verdict != null || open.contains(request);
     }

@@ -56,7 +56,7 @@ public final class DeadLetterPublisher implements DeadLetterSink {
         if (remoteAcks == null || remoteAcks.isSettled()) {
             action.run();
         } else {
-            remoteAcks.waits(action);
+            remoteAcks.whenSettled(action);
         }
     }
 

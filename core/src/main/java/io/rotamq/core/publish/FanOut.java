@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.cluster.Crossing;
-import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.cluster.ClusterShard;
+import io.rotamq.core.cluster.PendingRemoteAck;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.PlainRoutes;
@@ -23,19 +23,19 @@ public final class FanOut {
     private final Dispatcher dispatcher;
 
     /** Null on a standalone node. */
-    private final @Nullable Crossing crossing;
+    private final @Nullable ClusterShard cluster;
 
     public FanOut(
             EventLoop loop,
             PublishPort shards,
             PlainRoutes plain,
             Dispatcher dispatcher,
-            @Nullable Crossing crossing) {
+            @Nullable ClusterShard cluster) {
         this.loop = loop;
         this.shards = shards;
         this.plain = plain;
         this.dispatcher = dispatcher;
-        this.crossing = crossing;
+        this.cluster = cluster;
     }
 
     /**
@@ -58,18 +58,18 @@ public final class FanOut {
 
     /** Bit set of the nodes whose copies have to be stored here. */
     long storedCopies(Routes.Match match, Message message) {
-        return crossing == null ? 0 : crossing.storedCopies(match.peers(), message);
+        return cluster == null ? 0 : cluster.storedCopies(match.peers(), message);
     }
 
     boolean isFull(long storedCopies) {
-        return crossing != null && crossing.isFull(storedCopies);
+        return cluster != null && cluster.isFull(storedCopies);
     }
 
     /** Also starts tracking the copies sent to other nodes, until {@link #finish}. */
     void toPeers(Routes.Match match, Message message) {
-        if (crossing != null) {
-            crossing.begin(message);
-            crossing.plain(match.peers(), message);
+        if (cluster != null) {
+            cluster.beginPublish(message);
+            cluster.plain(match.peers(), message);
         }
     }
 
@@ -90,7 +90,7 @@ public final class FanOut {
     }
 
     /** The answers that other nodes owe for the message; null if none. */
-    @Nullable Passage finish() {
-        return crossing == null ? null : crossing.end();
+    @Nullable PendingRemoteAck finish() {
+        return cluster == null ? null : cluster.endPublish();
     }
 }

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.link.Identities;
+import io.rotamq.core.link.MessageIds;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
@@ -15,12 +15,12 @@ public final class MessageSequence {
     private final int shard;
 
     /** Null on a standalone node. */
-    private final @Nullable Identities identities;
+    private final @Nullable MessageIds identities;
 
     private long offsetMillis;
     private long lastArrival;
 
-    public MessageSequence(int shard, @Nullable Identities identities) {
+    public MessageSequence(int shard, @Nullable MessageIds identities) {
         this.shard = shard;
         this.identities = identities;
     }

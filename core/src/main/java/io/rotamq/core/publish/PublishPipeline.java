@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.cluster.LocalNode.LocalShard;
-import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.cluster.PendingRemoteAck;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.publish.PublishResult.Accepted;
@@ -100,7 +100,7 @@ public final class PublishPipeline {
         fanOut.toShards(match, message, posted);
         fanOut.toPeers(match, message);
         List<Brake> brakes = fanOut.toGroups(match, message, commit != null);
-        Passage remoteAcks = fanOut.finish();
+        PendingRemoteAck remoteAcks = fanOut.finish();
 
         // Acknowledge: the publisher's AckQueue waits for these three conditions.
         return Accepted.of(true, brakes, commit, remoteAcks);
@@ -124,7 +124,7 @@ public final class PublishPipeline {
     }
 
     /** Delivers another node's message to plain subscribers; that node serves the groups. */
-    public void publishForwarded(Message message, LocalShard.Taken callback) {
+    public void publishForwarded(Message message, LocalShard.PlainCallback callback) {
         Routes.Match match = matches.match(message.topic());
         boolean persistent = persistence.mayHavePersistentSubscriber(match, message);
         // Its publisher may have been acknowledged, so without a quorum it waits for the commit.
@@ -136,7 +136,7 @@ public final class PublishPipeline {
         PendingCommit commit = persistent ? persistence.begin(message, posted) : null;
         fanOut.toShards(match, message, posted);
         if (commit == null) {
-            callback.taken();
+            callback.committed();
             return;
         }
         if (message.qos() == 2) {
@@ -148,7 +148,7 @@ public final class PublishPipeline {
                     if (commit.hasFailed()) {
                         callback.failed();
                     } else {
-                        callback.taken();
+                        callback.committed();
                     }
                 });
         commit.submit();

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.cluster.Passage;
+import io.rotamq.core.cluster.PendingRemoteAck;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Brake;
 import java.util.List;
@@ -20,7 +20,7 @@ public sealed interface PublishResult {
             boolean matched,
             List<Brake> brakes,
             @Nullable PendingCommit commit,
-            @Nullable Passage remoteAcks)
+            @Nullable PendingRemoteAck remoteAcks)
             implements PublishResult {
         /** Matched, with nothing to wait for. Shared, so that the usual case allocates nothing. */
         public static final Accepted COMPLETE = new Accepted(true, List.of(), null, null);
@@ -31,7 +31,7 @@ public sealed interface PublishResult {
                 boolean matched,
                 List<Brake> brakes,
                 @Nullable PendingCommit commit,
-                @Nullable Passage remoteAcks) {
+                @Nullable PendingRemoteAck remoteAcks) {
             if (brakes.isEmpty() && commit == null && remoteAcks == null) {
                 return matched ? COMPLETE : UNMATCHED;
             }

@@ -84,7 +84,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
             return;
         }
         if (accepted.remoteAcks() != null) {
-            accepted.remoteAcks().waits(acks::release);
+            accepted.remoteAcks().whenSettled(acks::release);
         }
         if (acks.acknowledge(ACK, accepted) && !accepted.brakes().isEmpty()) {
             meter.count(Counter.ACKS_WITHHELD);

@@ -8,20 +8,20 @@ import java.util.List;
  *
  * @param qos the granted QoS
  * @param online whether its client is connected
- * @param outlives whether the session outlives its connection
+ * @param persistent whether the session outlives its connection
  * @param durable whether the session survives a restart of its node
  * @param window the limit on its unacknowledged messages
- * @param largest its client's Maximum Packet Size, in bytes
+ * @param maximumPacketSize its client's Maximum Packet Size, in bytes
  * @param keys globs of the routing keys that it accepts; empty for every key
  * @param identifier its Subscription Identifier, which counts towards the packet size; 0 for none
  */
 public record MemberRecord(
         int qos,
         boolean online,
-        boolean outlives,
+        boolean persistent,
         boolean durable,
         int window,
-        long largest,
+        long maximumPacketSize,
         List<String> keys,
         int identifier) {
     /** Assumed for a record without the field. */
@@ -31,31 +31,31 @@ public record MemberRecord(
     public MemberRecord(
             int qos,
             boolean online,
-            boolean outlives,
+            boolean persistent,
             boolean durable,
             int window,
-            long largest,
+            long maximumPacketSize,
             List<String> keys) {
-        this(qos, online, outlives, durable, window, largest, keys, LARGEST_IDENTIFIER);
+        this(qos, online, persistent, durable, window, maximumPacketSize, keys, LARGEST_IDENTIFIER);
     }
 
     public static MemberRecord parse(String text) {
-        Facts facts = Facts.parse(text);
-        String keys = facts.text("keys", "");
+        Facts fields = Facts.parse(text);
+        String keys = fields.text("keys", "");
         return new MemberRecord(
-                (int) facts.number("qos", 0),
-                facts.number("online", 0) != 0,
-                facts.number("outlives", 0) != 0,
-                facts.number("durable", 0) != 0,
-                (int) facts.number("window", 1),
-                facts.number("largest", Long.MAX_VALUE),
+                (int) fields.number("qos", 0),
+                fields.number("online", 0) != 0,
+                fields.number("outlives", 0) != 0,
+                fields.number("durable", 0) != 0,
+                (int) fields.number("window", 1),
+                fields.number("largest", Long.MAX_VALUE),
                 keys.isEmpty() ? List.of() : List.of(keys.split("\n", -1)),
-                (int) facts.number("identifier", LARGEST_IDENTIFIER));
+                (int) fields.number("identifier", LARGEST_IDENTIFIER));
     }
 
     /** Whether the MQTT 5 PUBLISH of a delivery is within the client's Maximum Packet Size. */
     public boolean fits(Publish publish, int deliveryQos) {
-        if (largest == Long.MAX_VALUE) {
+        if (maximumPacketSize == Long.MAX_VALUE) {
             return true;
         }
         long properties =
@@ -67,7 +67,7 @@ public record MemberRecord(
                         + publish.topic().length()
                         + (deliveryQos == 0 ? 0 : Short.BYTES);
         long remaining = header + varintSize(properties) + properties + publish.payload().length;
-        return 1 + varintSize(remaining) + remaining <= largest;
+        return 1 + varintSize(remaining) + remaining <= maximumPacketSize;
     }
 
     private static int varintSize(long value) {
@@ -76,19 +76,19 @@ public record MemberRecord(
 
     @Override
     public String toString() {
-        Facts facts =
+        Facts fields =
                 new Facts()
                         .with("qos", qos)
                         .with("online", online ? 1 : 0)
-                        .with("outlives", outlives ? 1 : 0)
+                        .with("outlives", persistent ? 1 : 0)
                         .with("durable", durable ? 1 : 0)
                         .with("window", window);
-        if (largest != Long.MAX_VALUE) {
-            facts.with("largest", largest).with("identifier", identifier);
+        if (maximumPacketSize != Long.MAX_VALUE) {
+            fields.with("largest", maximumPacketSize).with("identifier", identifier);
         }
         if (!keys.isEmpty()) {
-            facts.with("keys", String.join("\n", keys));
+            fields.with("keys", String.join("\n", keys));
         }
-        return facts.toString();
+        return fields.toString();
     }
 }

@@ -21,23 +21,23 @@ public record NodeRecord(
     }
 
     public static NodeRecord parse(String text) {
-        Facts facts = Facts.parse(text);
+        Facts fields = Facts.parse(text);
         return new NodeRecord(
-                facts.number("incarnation", 0),
-                facts.text("address", ""),
-                (int) facts.number("protocol", 1),
-                facts.text("software", "?"),
-                facts.text("adopter", ""));
+                fields.number("incarnation", 0),
+                fields.text("address", ""),
+                (int) fields.number("protocol", 1),
+                fields.text("software", "?"),
+                fields.text("adopter", ""));
     }
 
     @Override
     public String toString() {
-        Facts facts =
+        Facts fields =
                 new Facts()
                         .with("incarnation", incarnation)
                         .with("address", address)
                         .with("protocol", protocol)
                         .with("software", software);
-        return (isAdopted() ? facts.with("adopter", adopter) : facts).toString();
+        return (isAdopted() ? fields.with("adopter", adopter) : fields).toString();
     }
 }

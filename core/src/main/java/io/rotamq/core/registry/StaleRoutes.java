@@ -13,7 +13,7 @@ public final class StaleRoutes {
     private static final long NOT_STARTED = Long.MAX_VALUE;
 
     private final long grace;
-    private final Map<Keys.OfRoute, Long> deadlines = new LinkedHashMap<>();
+    private final Map<RegistryKey.OfRoute, Long> deadlines = new LinkedHashMap<>();
 
     public StaleRoutes(long grace) {
         this.grace = grace;
@@ -23,25 +23,25 @@ public final class StaleRoutes {
         return deadlines.isEmpty();
     }
 
-    public void add(Keys.OfRoute route) {
+    public void add(RegistryKey.OfRoute route) {
         deadlines.putIfAbsent(route, NOT_STARTED);
     }
 
-    public void remove(Keys.OfRoute route) {
+    public void remove(RegistryKey.OfRoute route) {
         deadlines.remove(route);
     }
 
-    public List<Keys.OfRoute> removeAll() {
-        List<Keys.OfRoute> all = List.copyOf(deadlines.keySet());
+    public List<RegistryKey.OfRoute> removeAll() {
+        List<RegistryKey.OfRoute> all = List.copyOf(deadlines.keySet());
         deadlines.clear();
         return all;
     }
 
     /** A grace period starts at the first call after {@link #add}, whose thread has no clock. */
-    public List<Keys.OfRoute> removeExpired(long now) {
+    public List<RegistryKey.OfRoute> removeExpired(long now) {
         deadlines.replaceAll(
                 (_, deadline) -> deadline == NOT_STARTED ? Long.valueOf(now + grace) : deadline);
-        List<Keys.OfRoute> expired =
+        List<RegistryKey.OfRoute> expired =
                 deadlines.entrySet().stream()
                         .filter(each -> each.getValue() <= now)
                         .map(Map.Entry::getKey)

@@ -1,7 +1,7 @@
 package io.rotamq.core.rule;
 
 import io.rotamq.core.registry.Facts;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.Map;
 
 /**
@@ -16,7 +16,7 @@ public record Rule(String share, String filter, Map<String, String> texts) {
         texts = Map.copyOf(texts);
     }
 
-    static Rule of(Keys.OfRule key, String value) {
+    static Rule of(RegistryKey.OfRule key, String value) {
         return new Rule(key.sharePattern(), key.filterPattern(), Facts.parse(value).all());
     }
 
@@ -25,7 +25,7 @@ public record Rule(String share, String filter, Map<String, String> texts) {
     }
 
     static String key(String share, String filter) {
-        return new Keys.OfRule(share, filter).text();
+        return new RegistryKey.OfRule(share, filter).text();
     }
 
     String value() {

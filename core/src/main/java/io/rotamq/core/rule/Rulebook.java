@@ -1,10 +1,10 @@
 package io.rotamq.core.rule;
 
-import io.rotamq.core.cluster.Cluster.RuleFacts;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.cluster.Cluster.RecordListener;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread; everything under the monitor, but for what others are told.
  */
-public final class Rulebook implements RuleFacts {
+public final class Rulebook implements RecordListener {
     /** How often a rule may be contended for before a change of it is given up. */
     private static final int TRIES = 16;
 
-    private static final String MARK = new Keys.OfRules().text();
+    private static final String MARK = new RegistryKey.OfRules().text();
 
     private final String self;
     private final Registry registry;
@@ -139,10 +139,10 @@ public final class Rulebook implements RuleFacts {
     }
 
     private void learn(Entry entry) {
-        switch (Keys.parse(entry.key())) {
-            case Keys.OfRule key ->
+        switch (RegistryKey.parse(entry.key())) {
+            case RegistryKey.OfRule key ->
                     learn(entry.key(), entry.revision(), Rule.of(key, entry.value()));
-            case Keys.OfRules() -> marked = true;
+            case RegistryKey.OfRules() -> marked = true;
             case null, default -> {}
         }
     }
@@ -376,8 +376,8 @@ public final class Rulebook implements RuleFacts {
                     this);
         }
 
-        private Keys.OfRule parsed() {
-            return new Keys.OfRule(share, filter);
+        private RegistryKey.OfRule parsed() {
+            return new RegistryKey.OfRule(share, filter);
         }
 
         @Override

@@ -24,7 +24,7 @@ class RemoteSessionTest {
         MemberRecord record =
                 new MemberRecord(1, true, false, false, WINDOW, Long.MAX_VALUE, List.of());
         session = new RemoteSession(peer, "member", 1, record);
-        session.reconsider();
+        session.syncWindow();
         for (int i = 0; i < WINDOW; i++) {
             view = session.window().claim();
         }
@@ -40,15 +40,15 @@ class RemoteSessionTest {
         assertThat(session.accepted(view, 1, 2)).isEqualTo(Effect.NOTHING);
         assertThat(session.accepted(view, 0, 3)).isEqualTo(Effect.NOTHING);
         assertThat(free()).isZero();
-        assertThat(session.room(3, 4)).isEqualTo(Effect.ROOM);
+        assertThat(session.updateCredit(3, 4)).isEqualTo(Effect.CREDIT);
         assertThat(free()).isEqualTo(3);
     }
 
     @Test
     void keepsRoomInMindThatIsToldBeforeEarlierAnswersAreLookedAt() {
-        session.room(3, 4);
+        session.updateCredit(3, 4);
         assertThat(free()).isZero();
-        assertThat(session.accepted(view, 2, 1)).isEqualTo(Effect.ROOM);
+        assertThat(session.accepted(view, 2, 1)).isEqualTo(Effect.CREDIT);
         session.accepted(view, 1, 2);
         session.accepted(view, 0, 3);
         assertThat(free()).isEqualTo(3);
@@ -70,8 +70,8 @@ class RemoteSessionTest {
         session.accepted(view, 0, 1);
         session.accepted(view, 0, 2);
         session.returned(view);
-        session.room(2, 4);
-        assertThat(session.refused(view, 3)).isEqualTo(Effect.ROOM);
+        session.updateCredit(2, 4);
+        assertThat(session.refused(view, 3)).isEqualTo(Effect.CREDIT);
         assertThat(session.window().epoch()).isGreaterThan(view);
         assertThat(free()).isEqualTo(2);
     }
@@ -81,8 +81,8 @@ class RemoteSessionTest {
         session.accepted(view, 0, 1);
         session.accepted(view, 0, 2);
         session.returned(view);
-        session.room(2, 4);
-        assertThat(session.lost(view, 3)).isFalse();
+        session.updateCredit(2, 4);
+        assertThat(session.markOffline(view, 3)).isFalse();
         assertThat(session.isOnline()).isTrue();
         assertThat(free()).isEqualTo(2);
     }
@@ -92,12 +92,12 @@ class RemoteSessionTest {
         session.accepted(view, 0, 1);
         session.accepted(view, 0, 2);
         session.returned(view);
-        session.room(1, 3);
+        session.updateCredit(1, 3);
         session.window().claim();
         session.returned(view);
         assertThat(session.refused(view, 4)).isEqualTo(Effect.NOTHING);
         assertThat(free()).isZero();
-        assertThat(session.lost(session.window().epoch(), 5)).isTrue();
+        assertThat(session.markOffline(session.window().epoch(), 5)).isTrue();
         assertThat(session.isOnline()).isFalse();
     }
 
@@ -112,7 +112,7 @@ class RemoteSessionTest {
         for (int i = 0; i < 10 && effect == Effect.NOTHING; i++) {
             effect = session.probe();
         }
-        assertThat(effect).isEqualTo(Effect.ROOM);
+        assertThat(effect).isEqualTo(Effect.CREDIT);
         assertThat(free()).isOne();
     }
 }

@@ -2,15 +2,15 @@ package io.rotamq.core.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Answers to writes and events of the watch arrive in any order. */
 class SessionOwnersTest {
-    private static final String KEY = new Keys.OfOwner("c").text();
+    private static final String KEY = new RegistryKey.OfOwner("c").text();
 
     private final List<Registry.Answer> answers = new ArrayList<>();
     private final SessionOwners owners = new SessionOwners("n1", 1, new SilentRegistry(), true);

@@ -2,7 +2,7 @@ package io.rotamq.core.several;
 
 import io.rotamq.core.NodeInsight;
 import io.rotamq.core.cluster.SimRegistries;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Plan.Fault;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ final class Faults {
     }
 
     private boolean hasStore(Host host) {
-        return world.registries.values().containsKey(new Keys.OfStore(host.name).text());
+        return world.registries.values().containsKey(new RegistryKey.OfStore(host.name).text());
     }
 
     /** Survivors adopt the nodes without a lease; true while one is left to hand over. */

@@ -1,7 +1,7 @@
 package io.rotamq.core.several;
 
 import io.rotamq.core.NodeInsight;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
 import java.util.ArrayList;
@@ -281,7 +281,7 @@ final class Life {
             empty(host, "unanswered messages", NodeInsight.open(host.node()));
         }
         for (String key : world.registries.values().keySet()) {
-            if (!key.startsWith("n") && !(Keys.parse(key) instanceof Keys.OfStore)) {
+            if (!key.startsWith("n") && !(RegistryKey.parse(key) instanceof RegistryKey.OfStore)) {
                 throw new AssertionError("in the end the registry has " + key.replace('\0', '/'));
             }
         }

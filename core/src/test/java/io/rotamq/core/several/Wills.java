@@ -3,7 +3,7 @@ package io.rotamq.core.several;
 import io.rotamq.core.NodeInsight;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.Facts;
-import io.rotamq.core.registry.Keys;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;
@@ -237,7 +237,7 @@ final class Wills implements Account, Bystander {
 
     /** Whether the registry still has it. */
     private boolean isRecorded(Fate fate) {
-        String key = new Keys.OfOwner(fate.device.id).text();
+        String key = new RegistryKey.OfOwner(fate.device.id).text();
         String record = world.registries.values().get(key);
         String payload =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(fate.will.payload());

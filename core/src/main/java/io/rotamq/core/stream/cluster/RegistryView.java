@@ -2,9 +2,9 @@ package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The registered nodes and the catalog's entry, in the registry's order. So a node that registers
  * after a declaration sees it before its own registration. Applied on the first shard.
  */
-final class RegistryView implements Cluster.RuleFacts {
-    private static final String NODE_PREFIX = new Keys.OfNode("").text();
+final class RegistryView implements Cluster.RecordListener {
+    private static final String NODE_PREFIX = new RegistryKey.OfNode("").text();
 
     private final EventLoop loop;
     private final ClusterCatalog catalog;
@@ -90,7 +90,7 @@ final class RegistryView implements Cluster.RuleFacts {
     private void apply(String key, @Nullable String value) {
         if (key.equals(CatalogVersion.KEY)) {
             catalog.watched(value);
-        } else if (Keys.parse(key) instanceof Keys.OfNode(String node)) {
+        } else if (RegistryKey.parse(key) instanceof RegistryKey.OfNode(String node)) {
             incarnations.compute(
                     node, (_, _) -> value == null ? null : NodeRecord.parse(value).incarnation());
         }

@@ -82,7 +82,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
                         this::introduce);
         sessions =
                 new PeerSessions(ports.incarnation(), ports.link(), cluster.channels(), loop, this);
-        cluster.streamFacts(registry);
+        cluster.streamListener(registry);
     }
 
     /** Before the shards run. */

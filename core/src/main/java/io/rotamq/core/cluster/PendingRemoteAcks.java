@@ -8,32 +8,32 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The publishes of one shard whose acknowledgements wait for other nodes. Owned by the shard. */
-final class Passages {
+final class PendingRemoteAcks {
     private final Meter meter;
-    private final long longest;
-    private final Deque<Passage> waiting = new ArrayDeque<>();
+    private final long timeout;
+    private final Deque<PendingRemoteAck> waiting = new ArrayDeque<>();
     private @Nullable Message publishing;
-    private @Nullable Passage passage;
+    private @Nullable PendingRemoteAck current;
 
     /**
-     * @param longest the longest that an acknowledgement waits, in milliseconds
+     * @param timeout the longest that an acknowledgement waits, in milliseconds
      */
-    Passages(Meter meter, long longest) {
+    PendingRemoteAcks(Meter meter, long timeout) {
         this.meter = meter;
-        this.longest = longest;
+        this.timeout = timeout;
     }
 
     /** Starts tracking the forwarded copies of a message. */
     void begin(Message message) {
         publishing = message.qos() == 0 ? null : message;
-        passage = null;
+        current = null;
     }
 
     /** Ends the tracking; null if no copy was forwarded. */
-    @Nullable Passage end() {
-        Passage ended = passage;
+    @Nullable PendingRemoteAck end() {
+        PendingRemoteAck ended = current;
         publishing = null;
-        passage = null;
+        current = null;
         if (ended != null) {
             waiting.add(ended);
         }
@@ -41,24 +41,24 @@ final class Passages {
     }
 
     @SuppressWarnings("ReferenceEquality") // only the current publish, not a queued message
-    void departs(Departure departure, long now) {
-        if (departure.message != publishing) {
+    void track(PendingForward forward, long now) {
+        if (forward.message != publishing) {
             return;
         }
-        Passage of = passage;
-        if (of == null) {
-            of = new Passage(now + longest);
-            passage = of;
+        PendingRemoteAck ack = current;
+        if (ack == null) {
+            ack = new PendingRemoteAck(now + timeout);
+            current = ack;
         }
-        of.departs();
-        departure.passage = of;
+        ack.forwarded();
+        forward.remoteAck = ack;
     }
 
     /** Releases the acknowledgements whose deadline has passed. */
     void tick(long now) {
-        for (Passage first = waiting.peek(); first != null; first = waiting.peek()) {
+        for (PendingRemoteAck first = waiting.peek(); first != null; first = waiting.peek()) {
             if (!first.isSettled()) {
-                if (!first.expires(now)) {
+                if (!first.expire(now)) {
                     return;
                 }
                 meter.count(Counter.CLUSTER_ACKS_LATE);

@@ -9,8 +9,8 @@ import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
-import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
+import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * Delivers messages that peers forward to this shard, and answers each frame. For a group the
  * sender has already chosen the member, so no other member is tried here. Owned by the shard.
  */
-final class Arrivals {
+final class ForwardReceiver {
     /** Size limit of the caches of publishers and parsed filters, which avoid allocation. */
-    private static final int KNOWN = 4_096;
+    private static final int CACHE_SIZE = 4_096;
 
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Link link;
     private final CreditUpdates credits;
 
@@ -49,42 +49,42 @@ final class Arrivals {
     private final Map<String, Publisher> tracedPublishers = new HashMap<>();
     private final Map<String, SubscriptionFilter> groups = new HashMap<>();
 
-    Arrivals(LocalShard home, Link link, CreditUpdates credits) {
-        this.home = home;
+    ForwardReceiver(LocalShard shard, Link link, CreditUpdates credits) {
+        this.shard = shard;
         this.link = link;
         this.credits = credits;
     }
 
     /** Delivers a message to the plain (non-shared) subscribers of this node. */
-    void plain(Peer peer, Frame.Plain frame) {
-        home.meter().count(Counter.CLUSTER_ARRIVED);
+    void receivePlain(Peer peer, Frame.Plain frame) {
+        shard.meter().count(Counter.CLUSTER_ARRIVED);
         retryUnstorable();
         deliver(peer, frame);
     }
 
     void retryUnstorable() {
-        for (int left = unstorable.size(); left > 0 && home.canStore(); left--) {
+        for (int left = unstorable.size(); left > 0 && shard.canStore(); left--) {
             unstorable.remove().run();
         }
     }
 
     private void deliver(Peer peer, Frame.Plain frame) {
         Message message =
-                home.meter().tracer().isOn()
+                shard.meter().tracer().isOn()
                         ? traced(frame.message(), peer)
                         : message(frame.message());
-        home.meter().tracer().hop(TraceEvent.Step.RECEIVE, message, peer.name(), null, null);
-        home.plain(
+        shard.meter().tracer().hop(TraceEvent.Step.RECEIVE, message, peer.name(), null, null);
+        shard.deliverPlain(
                 message,
-                new LocalShard.Taken() {
+                new LocalShard.PlainCallback() {
                     @Override
-                    public void taken() {
+                    public void committed() {
                         answer(peer, frame.id(), Verdict.ACCEPTED, 0);
                     }
 
                     @Override
                     public void failed() {
-                        if (peer.replicated && home.receipts() != null) {
+                        if (peer.replicated && shard.receipts() != null) {
                             // The sender keeps its copy, and refuses publishes once it has too
                             // many.
                             unstorable.add(() -> deliver(peer, frame));
@@ -96,12 +96,12 @@ final class Arrivals {
     }
 
     /** Applies a peer's change of a retained message; true if the change was new here. */
-    boolean retained(Frame.Retained frame) {
-        return home.retain(message(frame.message()), frame.version());
+    boolean receiveRetained(Frame.Retained frame) {
+        return shard.retain(message(frame.message()), frame.version());
     }
 
     private Message message(Carried carried) {
-        return message(carried, home.nextArrival());
+        return message(carried, shard.nextArrival());
     }
 
     Message message(Carried carried, long arrival) {
@@ -115,32 +115,32 @@ final class Arrivals {
                 arrival,
                 carried.identity(),
                 carried.remaining(),
-                home.now());
+                shard.now());
     }
 
     /** The publisher carries the peer's name, so that a plain subscriber's trace shows the hop. */
     private Message traced(Carried carried, Peer peer) {
         Publisher publisher = tracedPublishers.get(carried.publisher());
         if (publisher == null || !peer.name().equals(publisher.node())) {
-            if (tracedPublishers.size() >= KNOWN) {
+            if (tracedPublishers.size() >= CACHE_SIZE) {
                 tracedPublishers.clear();
             }
             publisher = new Publisher(carried.publisher(), peer.name());
             tracedPublishers.put(carried.publisher(), publisher);
         }
-        return message(carried, publisher, home.nextArrival());
+        return message(carried, publisher, shard.nextArrival());
     }
 
     private Publisher publisher(String clientId) {
-        if (publishers.size() >= KNOWN) {
+        if (publishers.size() >= CACHE_SIZE) {
             publishers.clear();
         }
         return publishers.computeIfAbsent(clientId, Publisher::new);
     }
 
     /** Delivers a message to the group member that the peer chose, or refuses it. */
-    void directed(Peer peer, Frame.Directed frame) {
-        Session session = home.session(frame.member());
+    void receiveDirected(Peer peer, Frame.Directed frame) {
+        Session session = shard.session(frame.member());
         Member member = session == null ? null : member(session, frame.group());
         if (session == null || member == null || frame.joined() < member.joined()) {
             answer(peer, frame.id(), Verdict.GONE, 0);
@@ -152,8 +152,8 @@ final class Arrivals {
             return;
         }
         PeerCredit credit = credits.credit(peer, session, member);
-        credit.of(Ids.process(frame.id()), frame.joined());
-        if (frame.view() <= credit.refusedView) {
+        credit.resetIfChanged(RequestIds.process(frame.id()), frame.joined());
+        if (frame.view() <= credit.refusedEpoch) {
             answer(peer, frame.id(), Verdict.BUSY, 0);
             return;
         }
@@ -161,32 +161,32 @@ final class Arrivals {
         Grant grant = member.grant();
         long claim = claim(session, member, grant, message);
         if (claim < 0 && claim != Claim.KEPT) {
-            credit.refusedView = frame.view();
-            credit.told = 0;
+            credit.refusedEpoch = frame.view();
+            credit.reported = 0;
             session.oweRoom();
-            boolean away = claim == Window.OFFLINE;
-            answer(peer, frame.id(), away ? Verdict.GONE : Verdict.BUSY, 0);
+            boolean offline = claim == Window.OFFLINE;
+            answer(peer, frame.id(), offline ? Verdict.GONE : Verdict.BUSY, 0);
             return;
         }
-        Verdict obstacle = obstacle(session, member, grant, message);
-        if (obstacle != null) {
+        Verdict refusal = refusal(session, member, grant, message);
+        if (refusal != null) {
             if (claim >= 0 && grant.qosOf(message) > 0) {
                 session.unclaim(claim);
             }
-            answer(peer, frame.id(), obstacle, told(credit));
+            answer(peer, frame.id(), refusal, reportCredit(credit));
             return;
         }
         accept(credit, frame, message, grant, claim);
     }
 
     private @Nullable Member member(Session session, String group) {
-        SubscriptionFilter known = groups.get(group);
-        SubscriptionFilter filter = known == null ? SubscriptionFilter.parse(group) : known;
+        SubscriptionFilter cached = groups.get(group);
+        SubscriptionFilter filter = cached == null ? SubscriptionFilter.parse(group) : cached;
         if (filter == null) {
             return null;
         }
-        if (known == null) {
-            if (groups.size() >= KNOWN) {
+        if (cached == null) {
+            if (groups.size() >= CACHE_SIZE) {
                 groups.clear();
             }
             groups.put(group, filter);
@@ -205,20 +205,20 @@ final class Arrivals {
         return claim == Window.OFFLINE && counted && member.keepsTurn() ? Claim.KEPT : claim;
     }
 
-    private @Nullable Verdict obstacle(
+    private @Nullable Verdict refusal(
             Session session, Member member, Grant grant, Message message) {
         if (!session.fits(message, grant)) {
             return Verdict.TOO_LARGE;
         }
         boolean stores = grant.qosOf(message) > 0 && member.group().isDurable();
-        return stores && !home.canStore() ? Verdict.UNSTORABLE : null;
+        return stores && !shard.canStore() ? Verdict.UNSTORABLE : null;
     }
 
     /** Takes responsibility for the message, and answers once its records are committed. */
     private void accept(
             PeerCredit credit, Frame.Directed frame, Message message, Grant grant, long claim) {
-        home.meter().count(Counter.CLUSTER_ARRIVED);
-        home.meter()
+        shard.meter().count(Counter.CLUSTER_ARRIVED);
+        shard.meter()
                 .tracer()
                 .hop(
                         TraceEvent.Step.RECEIVE,
@@ -227,8 +227,8 @@ final class Arrivals {
                         frame.group(),
                         frame.member());
         Member member = credit.member;
-        Archive archive = home.archive();
-        long since = home.written();
+        Archive archive = shard.archive();
+        long since = shard.written();
         Keep keep =
                 archive != null
                                 && grant.qosOf(message) > 0
@@ -238,21 +238,21 @@ final class Arrivals {
         if (frame.stored()) {
             storeReceipt(credit.peer, frame.id(), message);
         }
-        Hold hold = frame.held() ? home.adopt(member.group(), message) : null;
+        Hold hold = frame.held() ? shard.adopt(member.group(), message) : null;
         credit.session.deliver(member, grant, message, claim, hold, keep);
-        told(credit);
-        home.afterCommit(
+        reportCredit(credit);
+        shard.afterCommit(
                 since,
                 new Journal.Action() {
                     @Override
                     public void committed() {
                         // Reads the window again: a credit update may have been sent meanwhile.
-                        answer(credit.peer, frame.id(), Verdict.ACCEPTED, told(credit));
+                        answer(credit.peer, frame.id(), Verdict.ACCEPTED, reportCredit(credit));
                     }
 
                     @Override
                     public void failed() {
-                        answer(credit.peer, frame.id(), Verdict.UNSTORABLE, told(credit));
+                        answer(credit.peer, frame.id(), Verdict.UNSTORABLE, reportCredit(credit));
                     }
                 });
     }
@@ -262,8 +262,8 @@ final class Arrivals {
      * can ask whether the message arrived.
      */
     void storeReceipt(Peer peer, long frameId, Message message) {
-        Receipts receipts = message.qos() == 2 ? home.receipts() : null;
-        Archive archive = home.archive();
+        Receipts receipts = message.qos() == 2 ? shard.receipts() : null;
+        Archive archive = shard.archive();
         if (receipts != null && archive != null) {
             long scope = Receipts.scope(peer.name());
             long receipt = ForwardKey.receiptOf(frameId, message.identity());
@@ -272,9 +272,9 @@ final class Arrivals {
         }
     }
 
-    private static int told(PeerCredit credit) {
+    private static int reportCredit(PeerCredit credit) {
         int free = credit.free();
-        credit.told = free;
+        credit.reported = free;
         if (free == 0) {
             credit.session.oweRoom();
         }
@@ -286,7 +286,7 @@ final class Arrivals {
         if (id == Frame.UNANSWERED) {
             return;
         }
-        peer.recognition().answered(id, verdict);
+        peer.duplicates().answered(id, verdict);
         peer.answer(link, new Frame.Answer(id, verdict, free));
     }
 }

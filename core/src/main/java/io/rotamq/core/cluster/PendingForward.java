@@ -10,7 +10,7 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /** A message sent to a peer and not yet answered. Owned by the sending shard. */
-abstract sealed class Departure {
+abstract sealed class PendingForward {
     final long id;
     final Peer peer;
     final Message message;
@@ -19,9 +19,9 @@ abstract sealed class Departure {
     long incarnation;
 
     /** The publisher's acknowledgement that waits for this answer; null if none does. */
-    @Nullable Passage passage;
+    @Nullable PendingRemoteAck remoteAck;
 
-    private Departure(long id, Peer peer, Message message) {
+    private PendingForward(long id, Peer peer, Message message) {
         this.id = id;
         this.peer = peer;
         this.message = message;
@@ -37,22 +37,22 @@ abstract sealed class Departure {
     }
 
     /** Stops the publisher's acknowledgement from waiting for this message. */
-    void settle() {
-        Passage waited = passage;
-        passage = null;
-        if (waited != null) {
-            waited.answered();
+    void releaseAck() {
+        PendingRemoteAck ack = remoteAck;
+        remoteAck = null;
+        if (ack != null) {
+            ack.answered();
         }
     }
 
     /** A message for a group member, or for a group's key queues, on another node. */
-    static final class ToMember extends Departure {
+    static final class ToMember extends PendingForward {
         final Member member;
         final RemoteSession session;
         final int qos;
 
         /** Window epoch of the member when it was chosen. */
-        final long view;
+        final long epoch;
 
         /**
          * The key lock, held until the delivery ends or the queue owner accepts the message; null
@@ -61,7 +61,7 @@ abstract sealed class Departure {
         final @Nullable Hold hold;
 
         /** The id of the previous unanswered message for the same key queues; otherwise 0. */
-        long after;
+        long previousId;
 
         /** Keeps the message in the store until it is answered; null if it is not stored. */
         final @Nullable Keep keep;
@@ -80,17 +80,17 @@ abstract sealed class Departure {
 
         ToMember(
                 long id,
-                Choice choice,
+                Target target,
                 Message message,
                 @Nullable Hold hold,
                 @Nullable Keep keep,
                 long sentAt) {
-            super(id, choice.session().peer(), message);
-            this.member = choice.member();
-            this.session = choice.session();
-            this.qos = choice.qos();
-            this.view = choice.view();
-            this.claimed = choice.claimed();
+            super(id, target.session().peer(), message);
+            this.member = target.member();
+            this.session = target.session();
+            this.qos = target.qos();
+            this.epoch = target.epoch();
+            this.claimed = target.claimed();
             this.hold = hold;
 
             this.keep = keep;
@@ -98,19 +98,20 @@ abstract sealed class Departure {
         }
 
         /** Whether the key stays locked until the peer reports the end of the delivery. */
-        boolean isHeld() {
-            return hold != null && !session.isLanes();
+        boolean keepsKeyLocked() {
+            return hold != null && !session.isKeyQueues();
         }
 
         /** Whether the message comes from this node's key queues. */
-        boolean isOfLanes() {
+        boolean isFromKeyQueue() {
             return hold != null
-                    || (session.isLanes() && session.seniority(message, null) != Frame.Lane.NEW);
+                    || (session.isKeyQueues()
+                            && session.seniority(message, null) != Frame.Lane.NEW);
         }
 
         /** Whether it must be resent to the same process before anyone else may get it. */
-        boolean isBound() {
-            return qos == 2 || (qos == 1 && session.isLanes());
+        boolean isPinnedToPeer() {
+            return qos == 2 || (qos == 1 && session.isKeyQueues());
         }
     }
 
@@ -119,10 +120,10 @@ abstract sealed class Departure {
      *
      * @param qos the QoS of the delivery
      */
-    record Choice(Member member, RemoteSession session, int qos, long view, boolean claimed) {}
+    record Target(Member member, RemoteSession session, int qos, long epoch, boolean claimed) {}
 
     /** A message for the plain subscribers of another node. */
-    static final class ToNode extends Departure {
+    static final class ToNode extends PendingForward {
         boolean sent;
 
         /** Null if the copy is only in memory. */

@@ -10,32 +10,32 @@ import java.util.function.LongConsumer;
  * series therefore shows which messages a node has received. Written by one thread at a time; any
  * thread may read.
  */
-public final class Identities {
+public final class MessageIds {
     private static final int SERIES_SHIFT = 57;
 
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
-    private final AtomicLongArray latest = new AtomicLongArray(2 * Ids.SHARDS);
+    private final AtomicLongArray latest = new AtomicLongArray(2 * RequestIds.SHARDS);
 
     /** The two series of one shard of a process. */
-    public static Identities of(String node, long incarnation, int shard) {
-        Identities own = new Identities();
-        long place =
+    public static MessageIds of(String node, long incarnation, int shard) {
+        MessageIds own = new MessageIds();
+        long offset =
                 (node.hashCode() * MIX + incarnation) * MIX >>> Long.SIZE - SERIES_SHIFT + 1 | 1;
-        own.note(2L * shard << SERIES_SHIFT | place);
-        own.note(2L * shard + 1 << SERIES_SHIFT | place);
+        own.record(2L * shard << SERIES_SHIFT | offset);
+        own.record(2L * shard + 1 << SERIES_SHIFT | offset);
         return own;
     }
 
     /** The id of the next message published on that shard; never 0. */
     public long next(int shard, int qos) {
         long identity = latest.getPlain(2 * shard + Math.min(qos, 1)) + 1;
-        note(identity);
+        record(identity);
         return identity;
     }
 
     /** Records an id as the latest of its series. */
-    public void note(long identity) {
+    public void record(long identity) {
         latest.setRelease((int) (identity >>> SERIES_SHIFT), identity);
     }
 

@@ -6,15 +6,15 @@ package io.rotamq.cluster;
  * @param time of the sender's own clock, any value but 0; 0: the receiver need not answer
  * @param echo the time of the beat that this one answers; 0 if it answers none
  */
-record Beat(long time, long echo) {
+record Heartbeat(long time, long echo) {
     byte[] encode() {
         WireWriter out = new WireWriter(32);
-        out.begin(FrameType.BEAT).u64(time).u64(echo).finish();
+        out.begin(FrameType.HEARTBEAT).u64(time).u64(echo).finish();
         return out.take();
     }
 
-    static Beat read(WireReader in) throws BadFrameException {
-        Beat beat = new Beat(in.u64(), in.u64());
+    static Heartbeat read(WireReader in) throws BadFrameException {
+        Heartbeat beat = new Heartbeat(in.u64(), in.u64());
         in.finish();
         return beat;
     }

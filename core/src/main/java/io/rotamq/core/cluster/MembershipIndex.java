@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Announcements;
-import io.rotamq.core.registry.Keys;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.RegistryAnnouncer;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.registry.StaleRoutes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,35 +26,39 @@ import org.jspecify.annotations.Nullable;
  * process or the registry's data stays for a grace period in {@link PlaceholderMembers} or {@link
  * StaleRoutes}.
  */
-final class Index {
+final class MembershipIndex {
     private static final Comparator<Entry> BY_AGE =
             Comparator.comparingLong(Entry::created).thenComparing(Entry::key);
 
     private final String self;
     private final Peers peers;
-    private final Neighbours neighbours;
+    private final RemoteRoutes remoteRoutes;
     private final Map<String, Entry> entries = new HashMap<>();
     private final PlaceholderMembers placeholders;
     private final StaleRoutes staleRoutes;
 
     /** Whether a grace period is running; if not, {@link #tick} skips the monitor. */
-    private volatile boolean lingering;
+    private volatile boolean inGracePeriod;
 
-    Index(ClusterPorts ports, Peers peers, Neighbours neighbours, PlaceholderMembers placeholders) {
+    MembershipIndex(
+            ClusterPorts ports,
+            Peers peers,
+            RemoteRoutes remoteRoutes,
+            PlaceholderMembers placeholders) {
         this.self = ports.node();
         this.placeholders = placeholders;
         this.staleRoutes = new StaleRoutes(ports.settings().peerWait());
         this.peers = peers;
-        this.neighbours = neighbours;
+        this.remoteRoutes = remoteRoutes;
     }
 
     /** The node that a key belongs to; null for an unknown or cluster-wide key. */
-    static @Nullable String node(@Nullable Keys key) {
+    static @Nullable String node(@Nullable RegistryKey key) {
         return switch (key) {
-            case Keys.OfNode(String node) -> node;
-            case Keys.OfStore(String node) -> node;
-            case Keys.OfRoute(String node, String _) -> node;
-            case Keys.OfMember(String node, String _, String _) -> node;
+            case RegistryKey.OfNode(String node) -> node;
+            case RegistryKey.OfStore(String node) -> node;
+            case RegistryKey.OfRoute(String node, String _) -> node;
+            case RegistryKey.OfMember(String node, String _, String _) -> node;
             case null, default -> null;
         };
     }
@@ -67,11 +71,11 @@ final class Index {
     synchronized void snapshot(Collection<Entry> all, boolean wiped) {
         if (wiped) {
             // This is no retirement: the node rewrites its store record, or is adopted.
-            entries.keySet().removeIf(key -> Keys.parse(key) instanceof Keys.OfStore);
+            entries.keySet().removeIf(key -> RegistryKey.parse(key) instanceof RegistryKey.OfStore);
         }
         Map<String, Entry> now = new HashMap<>();
         for (Entry entry : all) {
-            if (isOfOthers(entry.key())) {
+            if (belongsToPeer(entry.key())) {
                 now.put(entry.key(), entry);
             }
         }
@@ -89,8 +93,8 @@ final class Index {
         }
     }
 
-    private boolean isOfOthers(String key) {
-        String node = node(Keys.parse(key));
+    private boolean belongsToPeer(String key) {
+        String node = node(RegistryKey.parse(key));
         return node != null && !node.equals(self);
     }
 
@@ -99,13 +103,13 @@ final class Index {
         // Registrations first: keys removed in the same revision expired with the lease.
         for (Change change : changes) {
             if (change instanceof Change.Removed(String key)
-                    && Keys.parse(key) instanceof Keys.OfNode) {
+                    && RegistryKey.parse(key) instanceof RegistryKey.OfNode) {
                 removed(key, true);
             }
         }
         List<Entry> written = new ArrayList<>();
         for (Change change : changes) {
-            if (!isOfOthers(change.key())) {
+            if (!belongsToPeer(change.key())) {
                 continue;
             }
             switch (change) {
@@ -127,14 +131,14 @@ final class Index {
 
     private void written(Entry entry) {
         entries.put(entry.key(), entry);
-        Keys key = Objects.requireNonNull(Keys.parse(entry.key()));
+        RegistryKey key = Objects.requireNonNull(RegistryKey.parse(entry.key()));
         Peer peer = peers.get(Objects.requireNonNull(node(key)));
-        if (key instanceof Keys.OfNode) {
+        if (key instanceof RegistryKey.OfNode) {
             peer.registered = entry.created();
-            if (neighbours.comes(peer, NodeRecord.parse(entry.value()))) {
+            if (remoteRoutes.registered(peer, NodeRecord.parse(entry.value()))) {
                 applyAll(peer);
             }
-        } else if (key instanceof Keys.OfStore) {
+        } else if (key instanceof RegistryKey.OfStore) {
             if (!peer.replicated) {
                 peer.replicated = true;
                 applyAll(peer);
@@ -145,27 +149,27 @@ final class Index {
     }
 
     private void apply(Entry entry) {
-        switch (Keys.parse(entry.key())) {
-            case Keys.OfRoute route
+        switch (RegistryKey.parse(entry.key())) {
+            case RegistryKey.OfRoute route
                     when peers.get(route.node()).isLive() || isPersistent(route, entry) -> {
                 staleRoutes.remove(route);
-                neighbours.route(
+                remoteRoutes.addRoute(
                         peers.get(route.node()), route.filter(), isPersistent(route, entry));
             }
-            case Keys.OfMember member when peers.get(member.node()).isLive() -> {
+            case RegistryKey.OfMember member when peers.get(member.node()).isLive() -> {
                 MemberRecord record = MemberRecord.parse(entry.value());
-                neighbours.member(
+                remoteRoutes.putMember(
                         peers.get(member.node()), member.group(), member.clientId(), entry, record);
                 placeholders.remove(member);
             }
-            case Keys.OfMember _ -> linger(entry);
+            case RegistryKey.OfMember _ -> startGracePeriod(entry);
             case null, default -> {}
         }
     }
 
-    private boolean isPersistent(Keys.OfRoute route, Entry entry) {
+    private boolean isPersistent(RegistryKey.OfRoute route, Entry entry) {
         return peers.get(route.node()).replicated
-                && entry.value().equals(Announcements.PERSISTENT_ROUTE)
+                && entry.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)
                 && entries.containsKey(entry.key());
     }
 
@@ -173,13 +177,13 @@ final class Index {
     private boolean isUnrecorded(Peer peer) {
         return peer.replicated
                 && !peer.isLive()
-                && !entries.containsKey(new Keys.OfStore(peer.name()).text());
+                && !entries.containsKey(new RegistryKey.OfStore(peer.name()).text());
     }
 
     private void retired(Peer peer) {
         peer.replicated = false;
         if (!peer.isLive()) {
-            entriesOf(peer).forEach(this::linger);
+            entriesOf(peer).forEach(this::startGracePeriod);
         }
     }
 
@@ -189,18 +193,20 @@ final class Index {
 
     private Stream<Entry> entriesOf(Peer peer) {
         return entries.values().stream()
-                .filter(entry -> peer.name().equals(node(Keys.parse(entry.key()))))
+                .filter(entry -> peer.name().equals(node(RegistryKey.parse(entry.key()))))
                 .sorted(BY_AGE);
     }
 
     /** Whether a record predates its node's registration, or the node has none. */
     private boolean isLeftOver(String key) {
         Entry record = entries.get(key);
-        if (record != null && record.value().equals(Announcements.PERSISTENT_ROUTE)) {
+        if (record != null && record.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)) {
             return false;
         }
         Entry registration =
-                entries.get(new Keys.OfNode(Objects.requireNonNull(node(Keys.parse(key)))).text());
+                entries.get(
+                        new RegistryKey.OfNode(Objects.requireNonNull(node(RegistryKey.parse(key))))
+                                .text());
         return record == null
                 || registration == null
                 || record.revision() < registration.revision();
@@ -213,47 +219,48 @@ final class Index {
             return;
         }
         if (lost) {
-            linger(entry);
+            startGracePeriod(entry);
         }
-        switch (Keys.parse(text)) {
-            case Keys.OfNode(String node) -> {
-                entriesOf(peers.get(node)).forEach(this::linger);
-                neighbours.goes(peers.get(node));
+        switch (RegistryKey.parse(text)) {
+            case RegistryKey.OfNode(String node) -> {
+                entriesOf(peers.get(node)).forEach(this::startGracePeriod);
+                remoteRoutes.unregistered(peers.get(node));
                 reclaimSlots();
             }
-            case Keys.OfStore(String node) -> retired(peers.get(node));
-            case Keys.OfRoute route when !lost -> removeRoute(route);
-            case Keys.OfMember(String node, String group, String clientId) ->
-                    neighbours.noMember(peers.get(node), group, clientId);
+            case RegistryKey.OfStore(String node) -> retired(peers.get(node));
+            case RegistryKey.OfRoute route when !lost -> removeRoute(route);
+            case RegistryKey.OfMember(String node, String group, String clientId) ->
+                    remoteRoutes.removeMember(peers.get(node), group, clientId);
             case null, default -> {}
         }
     }
 
-    private void linger(Entry entry) {
-        lingering = true;
-        switch (Keys.parse(entry.key())) {
-            case Keys.OfRoute route when !isPersistent(route, entry) -> staleRoutes.add(route);
-            case Keys.OfMember member ->
+    private void startGracePeriod(Entry entry) {
+        inGracePeriod = true;
+        switch (RegistryKey.parse(entry.key())) {
+            case RegistryKey.OfRoute route when !isPersistent(route, entry) ->
+                    staleRoutes.add(route);
+            case RegistryKey.OfMember member ->
                     placeholders.add(member, MemberRecord.parse(entry.value()));
             case null, default -> {}
         }
     }
 
-    private void removeRoute(Keys.OfRoute route) {
-        neighbours.noRoute(peers.get(route.node()), route.filter());
+    private void removeRoute(RegistryKey.OfRoute route) {
+        remoteRoutes.removeRoute(peers.get(route.node()), route.filter());
     }
 
     /** A registered node needs a route slot more than a lost one does. */
     private void reclaimSlots() {
-        if (peers.ranked().stream().anyMatch(Peer::isBeyond)) {
+        if (peers.ranked().stream().anyMatch(Peer::lacksSlot)) {
             staleRoutes.removeAll().forEach(this::removeRoute);
-            peers.ranked().stream().filter(neighbours::seat).forEach(this::applyAll);
+            peers.ranked().stream().filter(remoteRoutes::assignSlot).forEach(this::applyAll);
         }
     }
 
     /** Ends grace periods, unless the view of the registry is {@code outdated}. */
     void tick(long now, boolean outdated) {
-        if (lingering) {
+        if (inGracePeriod) {
             expire(now, outdated);
         }
     }
@@ -266,29 +273,29 @@ final class Index {
         placeholders.expire(now, entries);
         staleRoutes.removeExpired(now).forEach(this::removeRoute);
         reclaimSlots();
-        lingering = !placeholders.isEmpty() || !staleRoutes.isEmpty();
+        inGracePeriod = !placeholders.isEmpty() || !staleRoutes.isEmpty();
     }
 
     /** Records a new link stream to the peer, and returns the stream's generation. */
-    synchronized long stream(Peer peer, long incarnation) {
+    synchronized long streamStarted(Peer peer, long incarnation) {
         if (peer.isReachable()) {
-            neighbours.reachable(peer, false);
+            remoteRoutes.setReachable(peer, false);
         }
         peer.incarnation(incarnation);
         return peer.stream.incrementAndGet();
     }
 
     /** Marks the peer reachable once all shards are ready, unless the stream has changed. */
-    synchronized void opened(Peer peer, long stream) {
+    synchronized void streamReady(Peer peer, long stream) {
         if (peer.stream.get() == stream) {
-            neighbours.reachable(peer, true);
+            remoteRoutes.setReachable(peer, true);
         }
     }
 
-    synchronized void closed(Peer peer) {
+    synchronized void streamClosed(Peer peer) {
         peer.stream.incrementAndGet();
         if (peer.isReachable()) {
-            neighbours.reachable(peer, false);
+            remoteRoutes.setReachable(peer, false);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.Responsible;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Group;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -13,51 +13,51 @@ import java.util.Set;
 /**
  * Moves the backlogs of a node that is shutting down to the remaining nodes, so that no message is
  * left on a disk that may never return. Messages travel in the same frames as those for key queues.
- * Groups with key queues are moved by {@link Lanes} instead. Owned by the shard that owns the
- * groups.
+ * Groups with key queues are moved by {@link KeyQueueOwnership} instead. Owned by the shard that
+ * owns the groups.
  */
-final class Evacuation {
+final class BacklogHandover {
     /** A successor that accepts nothing for this long is considered full, and the next is tried. */
-    private static final long PATIENCE = 1_000;
+    private static final long STALL_MILLIS = 1_000;
 
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Cluster cluster;
     private final RemoteDeliveries deliveries;
 
     /** Groups that dispatch nothing until their messages in flight are answered, to keep order. */
-    private final Set<Group> closed = new LinkedHashSet<>();
+    private final Set<Group> paused = new LinkedHashSet<>();
 
     private final Map<Group, Progress> progress = new HashMap<>();
 
     /** The smallest backlog seen for a group, and when it was reached. */
     private record Progress(long pending, long since) {}
 
-    Evacuation(LocalShard home, Cluster cluster, RemoteDeliveries deliveries) {
-        this.home = home;
+    BacklogHandover(LocalShard shard, Cluster cluster, RemoteDeliveries deliveries) {
+        this.shard = shard;
         this.cluster = cluster;
         this.deliveries = deliveries;
     }
 
     /** Advances the handover; true when no message is left that another node could take. */
     boolean proceed() {
-        List<String> heirs = cluster.heirs();
-        List<Group> waiting = home.groups().waiting();
-        if (heirs.isEmpty()) {
+        List<String> successors = cluster.successors();
+        List<Group> waiting = shard.groups().waiting();
+        if (successors.isEmpty()) {
             return waiting.isEmpty() || cluster.isLast();
         }
         for (Group group : waiting) {
-            String there = group.laneNode();
+            String target = group.laneNode();
             if (!group.hasLanes()
-                    && (there == null || !heirs.contains(there) || isStuck(group))
-                    && closed.add(group)) {
+                    && (target == null || !successors.contains(target) || isStuck(group))
+                    && paused.add(group)) {
                 group.awaitReturns();
             }
         }
-        for (Group group : List.copyOf(closed)) {
-            if (!deliveries.isUnderWay(group)) {
-                closed.remove(group);
+        for (Group group : List.copyOf(paused)) {
+            if (!deliveries.hasInFlight(group)) {
+                paused.remove(group);
                 progress.remove(group);
-                redirect(group, cluster.known(nextHeir(group, heirs)));
+                redirect(group, cluster.known(nextSuccessor(group, successors)));
             }
         }
         return waiting.isEmpty();
@@ -71,24 +71,24 @@ final class Evacuation {
         Progress latest =
                 progress.merge(
                         group,
-                        new Progress(group.pending(), home.now()),
+                        new Progress(group.pending(), shard.now()),
                         (before, now) -> now.pending() < before.pending() ? now : before);
-        return home.now() - latest.since() >= PATIENCE && !deliveries.isUnderWay(group);
+        return shard.now() - latest.since() >= STALL_MILLIS && !deliveries.hasInFlight(group);
     }
 
-    private static String nextHeir(Group group, List<String> heirs) {
-        String there = group.laneNode();
-        int place = there == null ? -1 : heirs.indexOf(there);
-        return place < 0
-                ? Responsible.of(group.toString(), heirs)
-                : heirs.get((place + 1) % heirs.size());
+    private static String nextSuccessor(Group group, List<String> successors) {
+        String target = group.laneNode();
+        int position = target == null ? -1 : successors.indexOf(target);
+        return position < 0
+                ? RendezvousHash.owner(group.toString(), successors)
+                : successors.get((position + 1) % successors.size());
     }
 
-    private void redirect(Group group, Peer heir) {
-        RemoteSession there = RemoteSession.ofLanes(heir, group);
-        there.keptUntil(Frame.Lane.RETURNED / 2);
-        heir.lanes().put(group.toString(), there);
-        group.evacuateTo(there.member());
-        home.returned(group);
+    private void redirect(Group group, Peer successor) {
+        RemoteSession target = RemoteSession.ofKeyQueues(successor, group);
+        target.ownedUntil(Frame.Lane.RETURNED / 2);
+        successor.keyQueues().put(group.toString(), target);
+        group.evacuateTo(target.member());
+        shard.returned(group);
     }
 }

@@ -13,59 +13,59 @@ import org.jspecify.annotations.Nullable;
  * the text of one that is known need not be made anew. What is not among the latest is made, and
  * takes the place of another. Owned by one thread.
  */
-final class Vocabulary {
+final class StringCache {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
     private static final int SLOT_BITS = 9;
 
     /** Longer ones are not kept, so that all of them together are small. */
-    private static final int LONGEST = 128;
+    private static final int MAXIMUM_LENGTH = 128;
 
-    private final @Nullable Word<String>[] texts = slots();
-    private final @Nullable Word<TopicName>[] topics = slots();
+    private final @Nullable Entry<String>[] texts = slots();
+    private final @Nullable Entry<TopicName>[] topics = slots();
 
-    private record Word<T>(byte[] utf8, T value) {
-        boolean is(byte[] bytes, int from, int to) {
+    private record Entry<T>(byte[] utf8, T value) {
+        boolean matches(byte[] bytes, int from, int to) {
             return Arrays.equals(utf8, 0, utf8.length, bytes, from, to);
         }
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private static <T> @Nullable Word<T>[] slots() {
-        return new Word[1 << SLOT_BITS];
+    private static <T> @Nullable Entry<T>[] slots() {
+        return new Entry[1 << SLOT_BITS];
     }
 
     /** The text of these bytes. */
     String text(byte[] bytes, int from, int length) {
-        if (length > LONGEST) {
+        if (length > MAXIMUM_LENGTH) {
             return new String(bytes, from, length, StandardCharsets.UTF_8);
         }
         int slot = slot(bytes, from, length);
-        Word<String> known = texts[slot];
-        if (known != null && known.is(bytes, from, from + length)) {
-            return known.value;
+        Entry<String> cached = texts[slot];
+        if (cached != null && cached.matches(bytes, from, from + length)) {
+            return cached.value;
         }
         String text = new String(bytes, from, length, StandardCharsets.UTF_8);
-        texts[slot] = new Word<>(Arrays.copyOfRange(bytes, from, from + length), text);
+        texts[slot] = new Entry<>(Arrays.copyOfRange(bytes, from, from + length), text);
         return text;
     }
 
     /** The topic of these bytes; null if they are none. */
     @Nullable TopicName topic(byte[] bytes, int from, int length) {
-        if (length > LONGEST) {
+        if (length > MAXIMUM_LENGTH) {
             return TopicName.parse(Arrays.copyOfRange(bytes, from, from + length));
         }
         int slot = slot(bytes, from, length);
-        Word<TopicName> known = topics[slot];
-        if (known != null && known.is(bytes, from, from + length)) {
-            return known.value;
+        Entry<TopicName> cached = topics[slot];
+        if (cached != null && cached.matches(bytes, from, from + length)) {
+            return cached.value;
         }
         byte[] utf8 = Arrays.copyOfRange(bytes, from, from + length);
         TopicName topic = TopicName.parse(utf8);
         if (topic != null) {
             // The topic has these bytes for its own and never changes them.
-            topics[slot] = new Word<>(utf8, topic);
+            topics[slot] = new Entry<>(utf8, topic);
         }
         return topic;
     }

@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.DuplicateFilter;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
-import io.rotamq.core.link.Ids;
 import io.rotamq.core.link.Link;
-import io.rotamq.core.link.Recognition;
+import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -17,27 +17,27 @@ import org.jspecify.annotations.Nullable;
  * Receives frames from peers, filters out duplicates and posts each frame to the shard that handles
  * it. Called on one link thread at a time for each peer.
  */
-final class Hearing implements Link.Listener {
+final class FrameDispatcher implements Link.Listener {
     /** Size limit of each peer's cache of groups by name. */
-    private static final int KNOWN_GROUPS = 4_096;
+    private static final int GROUP_CACHE_SIZE = 4_096;
 
     private final Cluster cluster;
     private final LocalNode node;
-    private final Index index;
-    private final Neighbours neighbours;
+    private final MembershipIndex index;
+    private final RemoteRoutes remoteRoutes;
     private final RetainedReplication retained;
-    private final Cluster.@Nullable SessionFrames sessionFrames;
+    private final Cluster.@Nullable SessionListener sessionFrames;
 
-    Hearing(
+    FrameDispatcher(
             Cluster cluster,
             LocalNode node,
-            Index index,
-            Neighbours neighbours,
-            Cluster.@Nullable SessionFrames sessionFrames) {
+            MembershipIndex index,
+            RemoteRoutes remoteRoutes,
+            Cluster.@Nullable SessionListener sessionFrames) {
         this.cluster = cluster;
         this.node = node;
         this.index = index;
-        this.neighbours = neighbours;
+        this.remoteRoutes = remoteRoutes;
         this.retained = cluster.retained();
         this.sessionFrames = sessionFrames;
     }
@@ -45,29 +45,33 @@ final class Hearing implements Link.Listener {
     @Override
     public void received(String from, Frame frame) {
         Peer peer = cluster.known(from);
-        peer.heard();
+        peer.markResponsive();
         switch (frame) {
-            case Frame.Directed directed -> arrives(peer, directed);
-            case Frame.Plain plain -> arrives(peer, plain);
+            case Frame.Directed directed -> dispatch(peer, directed);
+            case Frame.Plain plain -> dispatch(peer, plain);
             case Frame.Answer answer -> answered(peer, answer);
-            case Frame.Room room -> neighbours.room(peer, room.members(), ++peer.said);
-            case Frame.Lane lane -> arrives(peer, lane);
+            case Frame.Room room ->
+                    remoteRoutes.updateCredit(peer, room.members(), ++peer.sequence);
+            case Frame.Lane lane -> dispatch(peer, lane);
             case Frame.Over over ->
-                    atLanes(
+                    onGroupShard(
                             peer,
                             over.group(),
-                            (lanes, group) -> lanes.over(group, over.message()));
+                            (keyQueues, group) -> keyQueues.unlocked(group, over.message()));
             case Frame.LanesHeld held ->
-                    atLanes(peer, held.group(), (lanes, group) -> lanes.held(peer, group, held));
-            case Frame.LanesWanted wanted -> wanted(peer, wanted);
+                    onGroupShard(
+                            peer,
+                            held.group(),
+                            (keyQueues, group) -> keyQueues.locksReported(peer, group, held));
+            case Frame.LanesWanted wanted -> queried(peer, wanted);
             case Frame.Opaque opaque -> cluster.channels().received(from, opaque);
             case Frame.Flush flush -> flush(peer, flush);
             case Frame.Flushed(long id) -> flushed(peer, id);
-            case Frame.Leaving word -> {
-                peer.leaves(word.incarnation());
-                cluster.onEveryShard(crossing -> crossing.lanes().reconsider(false));
+            case Frame.Leaving leaving -> {
+                peer.markLeaving(leaving.incarnation());
+                cluster.onEveryShard(target -> target.keyQueues().reassignAll(false));
             }
-            case Frame.Retained change -> arrives(peer, change);
+            case Frame.Retained change -> dispatch(peer, change);
             case Frame.RetainedDigest digest ->
                     node.execute(0, () -> retained.digest(peer.name(), digest));
             case Frame.RetainedWanted wanted ->
@@ -86,31 +90,31 @@ final class Hearing implements Link.Listener {
     }
 
     /** Ignores a request for a revision that is not applied yet; the peer repeats it. */
-    private void flush(Peer peer, Frame.Flush question) {
-        if (!cluster.knows(question.revision())) {
+    private void flush(Peer peer, Frame.Flush request) {
+        if (!cluster.hasApplied(request.revision())) {
             return;
         }
         AtomicInteger left = new AtomicInteger(node.shards());
         Runnable countDown =
                 () -> {
                     if (left.decrementAndGet() == 0) {
-                        cluster.ports().link().send(peer.name(), new Frame.Flushed(question.id()));
+                        cluster.ports().link().send(peer.name(), new Frame.Flushed(request.id()));
                     }
                 };
-        cluster.onEveryShard(crossing -> crossing.whenFlushed(peer, countDown));
+        cluster.onEveryShard(target -> target.whenFlushed(peer, countDown));
     }
 
     private void flushed(Peer peer, long id) {
-        int shard = Ids.shard(id);
+        int shard = RequestIds.shard(id);
         if (shard < node.shards()) {
             node.execute(shard, () -> node.crossing(shard).flushed(peer, id));
         }
     }
 
     private @Nullable Group group(Peer peer, String name) {
-        Group known = peer.groups.get(name);
-        if (known != null && !known.hasEnded()) {
-            return known;
+        Group cached = peer.groups.get(name);
+        if (cached != null && !cached.hasEnded()) {
+            return cached;
         }
         SubscriptionFilter filter = SubscriptionFilter.parse(name);
         String shareName = filter == null ? null : filter.shareName();
@@ -121,7 +125,7 @@ final class Hearing implements Link.Listener {
         if (found == null) {
             peer.groups.remove(name);
         } else {
-            if (peer.groups.size() >= KNOWN_GROUPS) {
+            if (peer.groups.size() >= GROUP_CACHE_SIZE) {
                 peer.groups.clear();
             }
             peer.groups.put(name, found);
@@ -129,62 +133,65 @@ final class Hearing implements Link.Listener {
         return found;
     }
 
-    private void atLanes(Peer peer, String name, BiConsumer<Lanes, Group> action) {
+    private void onGroupShard(Peer peer, String name, BiConsumer<KeyQueueOwnership, Group> action) {
         Group group = group(peer, name);
         if (group != null) {
-            Crossing crossing = node.crossing(group.owner());
-            node.execute(group.owner(), () -> action.accept(crossing.lanes(), group));
+            ClusterShard target = node.crossing(group.owner());
+            node.execute(group.owner(), () -> action.accept(target.keyQueues(), group));
         }
     }
 
-    private void wanted(Peer peer, Frame.LanesWanted frame) {
+    private void queried(Peer peer, Frame.LanesWanted frame) {
         Group group = group(peer, frame.group());
         int shard = group == null ? 0 : group.owner();
-        Crossing crossing = node.crossing(shard);
-        node.execute(shard, () -> crossing.lanes().wanted(peer, group, frame));
+        ClusterShard target = node.crossing(shard);
+        node.execute(shard, () -> target.keyQueues().queried(peer, group, frame));
     }
 
-    private void arrives(Peer peer, Frame.Lane frame) {
+    private void dispatch(Peer peer, Frame.Lane frame) {
         if (!isNew(peer, frame.id())) {
             return;
         }
         if (group(peer, frame.group()) == null) {
-            peer.recognition().answered(frame.id(), Verdict.NOT_OWNER);
+            peer.duplicates().answered(frame.id(), Verdict.NOT_OWNER);
             answer(peer, frame.id(), Verdict.NOT_OWNER);
         } else {
-            atLanes(peer, frame.group(), (lanes, group) -> lanes.arrives(peer, group, frame));
+            onGroupShard(
+                    peer,
+                    frame.group(),
+                    (keyQueues, group) -> keyQueues.receive(peer, group, frame));
         }
     }
 
-    private void arrives(Peer peer, Frame.Directed frame) {
+    private void dispatch(Peer peer, Frame.Directed frame) {
         int shard = node.shardOf(frame.member());
         if (!isNew(peer, frame.id(), frame.message())) {
             return;
         }
         if (shard < 0) {
-            peer.recognition().answered(frame.id(), Verdict.GONE);
+            peer.duplicates().answered(frame.id(), Verdict.GONE);
             answer(peer, frame.id(), Verdict.GONE);
             return;
         }
-        Crossing crossing = node.crossing(shard);
-        node.execute(shard, () -> crossing.directed(peer, frame));
+        ClusterShard target = node.crossing(shard);
+        node.execute(shard, () -> target.receiveDirected(peer, frame));
     }
 
     /** Selects the shard by publisher, which keeps each publisher's messages in order. */
-    private void arrives(Peer peer, Frame.Plain frame) {
+    private void dispatch(Peer peer, Frame.Plain frame) {
         if (isNew(peer, frame.id(), frame.message())) {
             int shard = shard(frame.message());
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, () -> crossing.plain(peer, frame));
-            peer.arrived.note(frame.message().identity());
+            ClusterShard target = node.crossing(shard);
+            node.execute(shard, () -> target.plain(peer, frame));
+            peer.received.record(frame.message().identity());
         }
     }
 
     /** Uses the same shard as the plain message that follows it, so that it is applied first. */
-    private void arrives(Peer peer, Frame.Retained frame) {
+    private void dispatch(Peer peer, Frame.Retained frame) {
         int shard = shard(frame.message());
-        Crossing crossing = node.crossing(shard);
-        node.execute(shard, () -> crossing.retained(peer, frame));
+        ClusterShard target = node.crossing(shard);
+        node.execute(shard, () -> target.receiveRetained(peer, frame));
     }
 
     private int shard(Carried message) {
@@ -197,24 +204,24 @@ final class Hearing implements Link.Listener {
     }
 
     private boolean isNew(Peer peer, long id) {
-        return switch (peer.recognition().arrives(id)) {
-            case Recognition.New() -> true;
-            case Recognition.UnderWay() -> {
-                repeated(id);
+        return switch (peer.duplicates().register(id)) {
+            case DuplicateFilter.New() -> true;
+            case DuplicateFilter.InProgress() -> {
+                countDuplicate(id);
                 yield false;
             }
-            case Recognition.Answered(Verdict verdict) -> {
-                repeated(id);
+            case DuplicateFilter.Answered(Verdict verdict) -> {
+                countDuplicate(id);
                 answer(peer, id, verdict);
                 yield false;
             }
         };
     }
 
-    private void repeated(long id) {
+    private void countDuplicate(long id) {
         int shard = Math.floorMod(id, node.shards());
-        Crossing crossing = node.crossing(shard);
-        node.execute(shard, crossing::countRepeat);
+        ClusterShard target = node.crossing(shard);
+        node.execute(shard, target::countDuplicate);
     }
 
     private void answer(Peer peer, long id, Verdict verdict) {
@@ -222,11 +229,11 @@ final class Hearing implements Link.Listener {
     }
 
     private void answered(Peer peer, Frame.Answer answer) {
-        int shard = Ids.shard(answer.id());
-        long order = ++peer.said;
+        int shard = RequestIds.shard(answer.id());
+        long sequence = ++peer.sequence;
         if (shard < node.shards()) {
-            Crossing crossing = node.crossing(shard);
-            node.execute(shard, () -> crossing.answered(peer, answer, order));
+            ClusterShard target = node.crossing(shard);
+            node.execute(shard, () -> target.answered(peer, answer, sequence));
         }
     }
 
@@ -234,13 +241,13 @@ final class Hearing implements Link.Listener {
     @Override
     public void up(String to, long incarnation) {
         Peer peer = cluster.known(to);
-        long stream = index.stream(peer, incarnation);
+        long stream = index.streamStarted(peer, incarnation);
         AtomicInteger left = new AtomicInteger(node.shards());
         cluster.onEveryShard(
-                crossing -> {
-                    crossing.up(peer, incarnation);
+                target -> {
+                    target.linkUp(peer, incarnation);
                     if (left.decrementAndGet() == 0) {
-                        index.opened(peer, stream);
+                        index.streamReady(peer, stream);
                     }
                 });
         cluster.channels().up(to, incarnation);
@@ -249,8 +256,8 @@ final class Hearing implements Link.Listener {
     @Override
     public void down(String to, String reason) {
         Peer peer = cluster.known(to);
-        index.closed(peer);
-        cluster.onEveryShard(crossing -> crossing.down(peer));
+        index.streamClosed(peer);
+        cluster.onEveryShard(target -> target.linkDown(peer));
         cluster.channels().down(to);
     }
 }

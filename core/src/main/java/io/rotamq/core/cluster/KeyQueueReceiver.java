@@ -19,146 +19,146 @@ import io.rotamq.core.trace.TraceEvent;
 import java.util.List;
 
 /** Adds messages from other nodes to the key queues that one shard owns. Owned by the shard. */
-final class LaneArrivals {
+final class KeyQueueReceiver {
 
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Link link;
-    private final Arrivals arrivals;
+    private final ForwardReceiver receiver;
 
-    LaneArrivals(LocalShard home, Link link, Arrivals arrivals) {
-        this.home = home;
+    KeyQueueReceiver(LocalShard shard, Link link, ForwardReceiver receiver) {
+        this.shard = shard;
         this.link = link;
-        this.arrivals = arrivals;
+        this.receiver = receiver;
     }
 
     Message message(Carried carried) {
-        return arrivals.message(carried, home.nextArrival());
+        return receiver.message(carried, shard.nextArrival());
     }
 
     void refuse(Peer peer, Frame.Lane frame) {
-        arrivals.answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
+        receiver.answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
     }
 
     /**
      * Accepts a backlog message from a node that is shutting down, for a group without key queues.
      * If the local backlog is full, the message stays with the sender.
      */
-    void inherit(Peer peer, Group group, Frame.Lane frame) {
+    void acceptBacklog(Peer peer, Group group, Frame.Lane frame) {
         if (!group.hasRoomFor(message(frame.message()))) {
             refuse(peer, frame);
         } else {
-            accept(peer, new Tenure(group), frame);
+            accept(peer, new OwnershipState(group), frame);
         }
     }
 
     /** Takes responsibility for the message, and answers once its records are committed. */
-    void accept(Peer peer, Tenure tenure, Frame.Lane frame) {
-        Group group = tenure.group;
+    void accept(Peer peer, OwnershipState state, Frame.Lane frame) {
+        Group group = state.group;
         boolean fresh = frame.seniority() == Frame.Lane.NEW;
         // New messages wait at their sender while the group is paused: the owner may change again.
-        if ((fresh && tenure.closed)
-                || (frame.after() != 0 && !peer.recognition().isTaken(frame.after()))) {
+        if ((fresh && state.paused)
+                || (frame.after() != 0 && !peer.duplicates().isAccepted(frame.after()))) {
             refuse(peer, frame);
-            tenure.full.add(peer);
+            state.peersWithoutCredit.add(peer);
             return;
         }
-        long arrival = fresh ? home.nextArrival() : -frame.seniority();
-        Message message = arrivals.message(frame.message(), arrival);
+        long arrival = fresh ? shard.nextArrival() : -frame.seniority();
+        Message message = receiver.message(frame.message(), arrival);
         boolean stores = message.qos() > 0 && (frame.stored() || group.isDurable());
-        if (stores && !home.canStore()) {
-            arrivals.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
+        if (stores && !shard.canStore()) {
+            receiver.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
             return;
         }
-        if ((fresh && refuses(tenure)) || !home.memory().reserve(Pending.cost(message))) {
-            arrivals.answer(peer, frame.id(), Verdict.BUSY, 0);
-            tenure.full.add(peer);
+        if ((fresh && refuses(state)) || !shard.memory().reserve(Pending.cost(message))) {
+            receiver.answer(peer, frame.id(), Verdict.BUSY, 0);
+            state.peersWithoutCredit.add(peer);
             return;
         }
-        home.meter().count(Counter.CLUSTER_ARRIVED);
-        home.meter()
+        shard.meter().count(Counter.CLUSTER_ARRIVED);
+        shard.meter()
                 .tracer()
                 .hop(TraceEvent.Step.RECEIVE, message, peer.name(), group.toString(), null);
-        Archive archive = home.archive();
-        long since = home.written();
+        Archive archive = shard.archive();
+        long since = shard.written();
         Keep keep = archive == null || !stores ? null : archive.backlog(message, group);
         if (frame.stored()) {
-            arrivals.storeReceipt(peer, frame.id(), message);
+            receiver.storeReceipt(peer, frame.id(), message);
         }
         group.rises(message);
         if (fresh) {
-            home.groups().enqueue(group, message, keep);
-            home.memory().queued();
+            shard.groups().enqueue(group, message, keep);
+            shard.memory().queued();
         } else {
-            takeBack(tenure, new Pending(message, null, null, keep));
+            takeBack(state, new Pending(message, null, null, keep));
         }
-        home.afterCommit(since, new Answering(peer, tenure, frame.id()));
+        shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id()));
     }
 
     /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
-    private void takeBack(Tenure tenure, Pending pending) {
+    private void takeBack(OwnershipState state, Pending pending) {
         long identity = pending.message().identity();
-        KeyHolds holds = home.groups().keyHolds();
-        boolean held = holds.isHeld(tenure.group, identity);
-        tenure.ends(identity);
-        if (tenure.closed) {
+        KeyHolds holds = shard.groups().keyHolds();
+        boolean held = holds.isHeld(state.group, identity);
+        state.deliveryEnded(identity);
+        if (state.paused) {
             // The time-out restarts as long as the previous owner's messages keep arriving.
-            tenure.begun = home.now();
+            state.queryStartedAt = shard.now();
         }
-        home.groups().takeBack(tenure.group, List.of(pending));
+        shard.groups().takeBack(state.group, List.of(pending));
         if (held) {
-            holds.end(tenure.group, identity);
+            holds.end(state.group, identity);
         }
     }
 
-    private final class Answering implements Journal.Action {
+    private final class AnswerOnCommit implements Journal.Action {
         private final Peer peer;
-        private final Tenure tenure;
+        private final OwnershipState state;
         private final long id;
 
-        Answering(Peer peer, Tenure tenure, long id) {
+        AnswerOnCommit(Peer peer, OwnershipState state, long id) {
             this.peer = peer;
-            this.tenure = tenure;
+            this.state = state;
             this.id = id;
         }
 
         @Override
         public void committed() {
-            arrivals.answer(peer, id, Verdict.ACCEPTED, room(tenure, peer));
+            receiver.answer(peer, id, Verdict.ACCEPTED, credit(state, peer));
         }
 
         @Override
         public void failed() {
-            arrivals.answer(peer, id, Verdict.UNSTORABLE, 0);
+            receiver.answer(peer, id, Verdict.UNSTORABLE, 0);
         }
     }
 
-    private static boolean refuses(Tenure tenure) {
-        BacklogLimits limits = tenure.group.settings().backlog();
+    private static boolean refuses(OwnershipState state) {
+        BacklogLimits limits = state.group.settings().backlog();
         return limits.overflow() == Overflow.REJECT_NEW
-                && tenure.group.pending() >= limits.maximumMessages();
+                && state.group.pending() >= limits.maximumMessages();
     }
 
     /**
      * The credit to grant. Without credit, messages queue at the peer, which slows its publishers.
      */
-    private static int room(Tenure tenure, Peer peer) {
-        if (tenure.closed || !isHigh(tenure.group)) {
-            return RemoteSession.LANE_WINDOW;
+    private static int credit(OwnershipState state, Peer peer) {
+        if (state.paused || !isAboveHighWater(state.group)) {
+            return RemoteSession.KEY_QUEUE_WINDOW;
         }
-        tenure.full.add(peer);
+        state.peersWithoutCredit.add(peer);
         return 0;
     }
 
-    private static boolean isHigh(Group group) {
+    private static boolean isAboveHighWater(Group group) {
         BacklogLimits limits = group.settings().backlog();
         return group.isBehind()
                 || group.pending() >= Math.min(limits.highWater(), limits.maximumMessages());
     }
 
     /** Sends new credit to the peers that were refused, once the backlog has shrunk. */
-    void tellRoom(Tenure tenure) {
-        Group group = tenure.group;
-        if (tenure.full.isEmpty() || isHigh(group)) {
+    void sendCreditUpdates(OwnershipState state) {
+        Group group = state.group;
+        if (state.peersWithoutCredit.isEmpty() || isAboveHighWater(group)) {
             return;
         }
         Frame.Room room =
@@ -166,9 +166,9 @@ final class LaneArrivals {
                         List.of(
                                 new Frame.Room.Free(
                                         group.toString(),
-                                        RemoteSession.LANES,
+                                        RemoteSession.KEY_QUEUES,
                                         0,
-                                        RemoteSession.LANE_WINDOW)));
-        tenure.full.removeIf(peer -> link.send(peer.name(), room) != Link.Sent.FULL);
+                                        RemoteSession.KEY_QUEUE_WINDOW)));
+        state.peersWithoutCredit.removeIf(peer -> link.send(peer.name(), room) != Link.Sent.FULL);
     }
 }

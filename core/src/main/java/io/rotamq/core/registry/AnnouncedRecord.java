@@ -8,23 +8,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The desired value of one of this node's registry keys, and the state of writing it. Guarded by
- * the monitor of {@link Announcements}.
+ * the monitor of {@link RegistryAnnouncer}.
  */
-final class Fact {
+final class AnnouncedRecord {
     /** Counts down the records that one SUBACK waits for. Any thread. */
-    static final class Agreement {
-        private final AtomicInteger open;
-        private final Runnable reached;
+    static final class Waiter {
+        private final AtomicInteger remaining;
+        private final Runnable action;
 
-        Agreement(int facts, Runnable reached) {
-            this.open = new AtomicInteger(facts);
-            this.reached = reached;
+        Waiter(int records, Runnable action) {
+            this.remaining = new AtomicInteger(records);
+            this.action = action;
         }
 
         /** The registry has confirmed one of the records, or a later value of it. */
-        void holds() {
-            if (open.decrementAndGet() == 0) {
-                reached.run();
+        void confirmed() {
+            if (remaining.decrementAndGet() == 0) {
+                action.run();
             }
         }
     }
@@ -50,10 +50,10 @@ final class Fact {
     long version;
 
     /** Whether the latest write is unanswered. */
-    boolean underWay;
+    boolean writing;
 
     /** Whether the registry has confirmed the desired value. */
-    boolean held;
+    boolean confirmed;
 
     /** The revision of the latest answered write. */
     long revision;
@@ -61,22 +61,22 @@ final class Fact {
     /** The latest revision at which the key had another value. */
     long overwritten;
 
-    private List<Agreement> waiting = List.of();
+    private List<Waiter> waiters = List.of();
 
-    Fact(String key) {
+    AnnouncedRecord(String key) {
         this.key = key;
     }
 
-    void awaits(Agreement agreement) {
-        if (waiting.isEmpty()) {
-            waiting = new ArrayList<>(1);
+    void addWaiter(Waiter waiter) {
+        if (waiters.isEmpty()) {
+            waiters = new ArrayList<>(1);
         }
-        waiting.add(agreement);
+        waiters.add(waiter);
     }
 
-    List<Agreement> takeWaiting() {
-        List<Agreement> all = waiting;
-        waiting = List.of();
+    List<Waiter> takeWaiters() {
+        List<Waiter> all = waiters;
+        waiters = List.of();
         return all;
     }
 }

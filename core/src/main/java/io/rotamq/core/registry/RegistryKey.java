@@ -6,29 +6,29 @@ import org.jspecify.annotations.Nullable;
  * A key of the {@link Registry}: a kind and its parts, separated by a character that MQTT strings
  * cannot contain.
  */
-public sealed interface Keys {
+public sealed interface RegistryKey {
     char SEPARATOR = '\0';
 
     /** A node's registration; leased. */
-    record OfNode(String node) implements Keys {}
+    record OfNode(String node) implements RegistryKey {}
 
     /** A node's replicated store has state that it has not handed over; not leased. */
-    record OfStore(String node) implements Keys {}
+    record OfStore(String node) implements RegistryKey {}
 
     /** A node has plain subscribers for a filter; leased unless their sessions are replicated. */
-    record OfRoute(String node, String filter) implements Keys {}
+    record OfRoute(String node, String filter) implements RegistryKey {}
 
     /** A member of a group; leased unless its session is persistent. */
-    record OfMember(String node, String group, String clientId) implements Keys {}
+    record OfMember(String node, String group, String clientId) implements RegistryKey {}
 
     /** The owner of a client's session. */
-    record OfOwner(String clientId) implements Keys {}
+    record OfOwner(String clientId) implements RegistryKey {}
 
     /** A group rule that was set at run time. */
-    record OfRule(String sharePattern, String filterPattern) implements Keys {}
+    record OfRule(String sharePattern, String filterPattern) implements RegistryKey {}
 
     /** Marks that the cluster's rules are initialised, even if there are none. */
-    record OfRules() implements Keys {}
+    record OfRules() implements RegistryKey {}
 
     /** The encoded key. */
     default String text() {
@@ -46,7 +46,7 @@ public sealed interface Keys {
     }
 
     /** Null for an unknown key, which a newer release may have written. */
-    static @Nullable Keys parse(String text) {
+    static @Nullable RegistryKey parse(String text) {
         String[] parts = text.split(String.valueOf(SEPARATOR), -1);
         return switch (parts[0] + parts.length) {
             case "n2" -> new OfNode(parts[1]);

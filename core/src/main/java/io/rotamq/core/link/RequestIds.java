@@ -4,11 +4,11 @@ package io.rotamq.core.link;
  * Generates the ids of one shard's requests to peers. From the high bits down, an id holds the
  * process's incarnation, a counter, and the shard that waits for the answer. Owned by the shard.
  */
-public final class Ids {
+public final class RequestIds {
     public static final int SHARDS = 64;
 
     /** The limit on one shard's unanswered messages to one peer. */
-    public static final int MOST_OPEN = 1 << 13;
+    public static final int MAXIMUM_IN_FLIGHT = 1 << 13;
 
     private static final int SHARD_BITS = 6;
     private static final int PROCESS_SHIFT = 47;
@@ -16,7 +16,7 @@ public final class Ids {
 
     private long next;
 
-    public Ids(long incarnation, int shard) {
+    public RequestIds(long incarnation, int shard) {
         next = (incarnation & PROCESSES) << PROCESS_SHIFT | 1L << SHARD_BITS | shard;
     }
 

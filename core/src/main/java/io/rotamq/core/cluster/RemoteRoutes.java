@@ -21,43 +21,44 @@ import java.util.function.Consumer;
 
 /**
  * Adds the routes and group members of other nodes to this node's routing tables, and removes them.
- * Changes are made under the monitor of {@link Index}. Backlogs are dispatched by each group's own
- * shard.
+ * Changes are made under the monitor of {@link MembershipIndex}. Backlogs are dispatched by each
+ * group's own shard.
  */
-final class Neighbours {
+final class RemoteRoutes {
     private final LocalNode node;
     private final Routes routes;
     private final Peers peers;
     private final Link link;
     private final PersistentRoutes persistentRoutes;
-    private final Consumer<Peer> dead;
-    private Consumer<String> beyond = name -> {};
+    private final Consumer<Peer> onPeerLost;
+    private Consumer<String> onSlotsExhausted = name -> {};
 
     /**
-     * @param dead called for a node that has lost its registration, after its members have left
+     * @param onPeerLost called for a node that has lost its registration, after its members have
+     *     left
      */
-    Neighbours(
+    RemoteRoutes(
             LocalNode node,
             Peers peers,
             Link link,
             PersistentRoutes persistentRoutes,
-            Consumer<Peer> dead) {
+            Consumer<Peer> onPeerLost) {
         this.persistentRoutes = persistentRoutes;
         this.node = node;
         this.routes = node.routes();
         this.peers = peers;
         this.link = link;
-        this.dead = dead;
+        this.onPeerLost = onPeerLost;
     }
 
     /** Sets the listener for peers that get no route slot; before the node joins. */
-    void beyond(Consumer<String> hearer) {
-        beyond = hearer;
+    void onSlotsExhausted(Consumer<String> listener) {
+        onSlotsExhausted = listener;
     }
 
     /** Gives a route slot to a peer that has none; true if its routes must now be applied. */
-    boolean seat(Peer peer) {
-        if (!peer.isBeyond()) {
+    boolean assignSlot(Peer peer) {
+        if (!peer.lacksSlot()) {
             return false;
         }
         peer.slot = peers.takeSlot(peer);
@@ -65,12 +66,12 @@ final class Neighbours {
     }
 
     /** Handles a new or changed registration; true if the peer's records must now be applied. */
-    boolean comes(Peer peer, NodeRecord record) {
+    boolean registered(Peer peer, NodeRecord record) {
         NodeRecord before = peer.record();
         peer.record(record);
         if (peer.process != record.incarnation()) {
             peer.process = record.incarnation();
-            peer.recognition().clear();
+            peer.duplicates().clear();
         }
         if (before != null) {
             if (before.incarnation() != record.incarnation()) {
@@ -81,20 +82,20 @@ final class Neighbours {
             }
             return false;
         }
-        seat(peer);
-        if (peer.isBeyond()) {
-            beyond.accept(peer.name());
+        assignSlot(peer);
+        if (peer.lacksSlot()) {
+            onSlotsExhausted.accept(peer.name());
         }
         if (!peers.rank(peer)) {
             peers.spread();
-            peers.ranked().forEach(this::standAnew);
+            peers.ranked().forEach(this::reposition);
         }
         link.connect(peer.name(), record.incarnation(), record.address());
         return true;
     }
 
     /** Re-adds a peer's members at the positions that follow from its new rank. */
-    private void standAnew(Peer peer) {
+    private void reposition(Peer peer) {
         for (RemoteSession session : new ArrayList<>(peer.members().values())) {
             Member member = session.member();
             Group group = member.group();
@@ -107,18 +108,18 @@ final class Neighbours {
     }
 
     /** Handles the loss of a peer's registration. */
-    void goes(Peer peer) {
+    void unregistered(Peer peer) {
         if (!peer.isLive()) {
             return;
         }
         peer.record(null);
         peer.stream.incrementAndGet();
-        reachable(peer, false);
+        setReachable(peer, false);
         new ArrayList<>(peer.members().values()).forEach(session -> withdraw(peer, session));
         peers.unrank(peer);
         releaseSlot(peer);
         link.disconnect(peer.name());
-        dead.accept(peer);
+        onPeerLost.accept(peer);
     }
 
     /** A node that is gone keeps its slot until its stale routes have expired. */
@@ -130,7 +131,7 @@ final class Neighbours {
     }
 
     /** A {@code persistent} route also counts while its node awaits adoption. */
-    void route(Peer peer, String text, boolean persistent) {
+    void addRoute(Peer peer, String text, boolean persistent) {
         TopicFilter filter = TopicFilter.parse(text);
         if (!peer.isLive() && peer.slot < 0) {
             peer.slot = peers.takeSlot(peer);
@@ -144,7 +145,7 @@ final class Neighbours {
         }
     }
 
-    void noRoute(Peer peer, String text) {
+    void removeRoute(Peer peer, String text) {
         TopicFilter filter = TopicFilter.parse(text);
         if (filter != null && peer.routes.remove(filter)) {
             routes.removePeer(filter, peer.slot);
@@ -153,7 +154,7 @@ final class Neighbours {
         }
     }
 
-    void member(
+    void putMember(
             Peer peer, String group, String clientId, Registry.Entry entry, MemberRecord record) {
         SubscriptionFilter filter = SubscriptionFilter.parse(group);
         if (filter == null || !filter.isShared() || !peer.isLive()) {
@@ -184,7 +185,7 @@ final class Neighbours {
             long joined,
             long since) {
         RemoteSession session = new RemoteSession(peer, clientId, joined, record);
-        Member made =
+        Member added =
                 routes.admit(
                         filter,
                         session,
@@ -193,11 +194,11 @@ final class Neighbours {
                         member -> {
                             session.member(member);
                             member.since(since);
-                            session.reconsider();
-                            member.group().admit(member, Peers.place(peer, joined));
+                            session.syncWindow();
+                            member.group().admit(member, Peers.position(peer, joined));
                         });
-        peer.members().put(Peer.key(made.group().toString(), clientId), session);
-        ask(made.group());
+        peer.members().put(Peer.key(added.group().toString(), clientId), session);
+        dispatchBacklog(added.group());
     }
 
     /** Only the QoS matters for forwarding; the member's node applies the other options. */
@@ -215,14 +216,14 @@ final class Neighbours {
             group.renew(member, grant(record), KeyFilter.of(record.keys()));
         }
         group.refresh(member);
-        aged(member);
-        ask(group);
+        memberAgeChanged(member);
+        dispatchBacklog(group);
     }
 
     /**
      * Re-elects the active member of a failover or exclusive group after a member's age changed.
      */
-    static void aged(Member member) {
+    static void memberAgeChanged(Member member) {
         Group group = member.group();
         StrategyName strategy = group.settings().choice().strategy();
         if (strategy == StrategyName.FAILOVER || strategy == StrategyName.EXCLUSIVE) {
@@ -230,7 +231,7 @@ final class Neighbours {
         }
     }
 
-    void noMember(Peer peer, String group, String clientId) {
+    void removeMember(Peer peer, String group, String clientId) {
         RemoteSession session = peer.members().get(Peer.key(group, clientId));
         if (session != null) {
             withdraw(peer, session);
@@ -245,22 +246,22 @@ final class Neighbours {
         if (routes.leave(member)) {
             node.ended(group);
         } else {
-            ask(group);
+            dispatchBacklog(group);
         }
     }
 
     /** All members of a peer count as offline while the link to it is down. */
-    void reachable(Peer peer, boolean now) {
+    void setReachable(Peer peer, boolean now) {
         peer.reachable(now);
         for (RemoteSession session : peer.members().values()) {
-            session.reconsider();
+            session.syncWindow();
             Member member = session.member();
             member.group().refresh(member);
-            ask(member.group());
+            dispatchBacklog(member.group());
         }
-        for (RemoteSession lanes : peer.lanes().values()) {
-            lanes.reconsider();
-            ask(lanes.member().group());
+        for (RemoteSession queues : peer.keyQueues().values()) {
+            queues.syncWindow();
+            dispatchBacklog(queues.member().group());
         }
     }
 
@@ -268,15 +269,15 @@ final class Neighbours {
      * Applies a peer's credit update. The join revision is not compared: the peer may know a member
      * by an older one if its record was rewritten, and credit is only an estimate anyway.
      */
-    void room(Peer peer, List<Frame.Room.Free> members, long order) {
+    void updateCredit(Peer peer, List<Frame.Room.Free> members, long sequence) {
         for (Frame.Room.Free free : members) {
             RemoteSession session =
-                    free.member().equals(RemoteSession.LANES)
-                            ? peer.lanes().get(free.group())
+                    free.member().equals(RemoteSession.KEY_QUEUES)
+                            ? peer.keyQueues().get(free.group())
                             : peer.members().get(Peer.key(free.group(), free.member()));
             if (session != null) {
-                boolean was = session.isOnline();
-                follow(session, session.room(free.free(), order), was);
+                boolean wasOnline = session.isOnline();
+                applyEffect(session, session.updateCredit(free.free(), sequence), wasOnline);
             }
         }
     }
@@ -284,35 +285,35 @@ final class Neighbours {
     /** Resumes the peer's paused members. */
     void resume(Peer peer) {
         for (RemoteSession session : peer.resumable()) {
-            boolean was = session.isOnline();
-            follow(session, session.resume(), was);
+            boolean wasOnline = session.isOnline();
+            applyEffect(session, session.resume(), wasOnline);
         }
     }
 
     /** Probes members that have had no credit for long, in case a credit update was lost. */
     void probe(Peer peer) {
         peer.members().values().forEach(this::probe);
-        peer.lanes().values().forEach(this::probe);
+        peer.keyQueues().values().forEach(this::probe);
     }
 
     private void probe(RemoteSession session) {
         if (session.window().free() == 0) {
-            boolean was = session.isOnline();
-            follow(session, session.probe(), was);
+            boolean wasOnline = session.isOnline();
+            applyEffect(session, session.probe(), wasOnline);
         }
     }
 
-    private void follow(RemoteSession session, Effect effect, boolean was) {
+    private void applyEffect(RemoteSession session, Effect effect, boolean wasOnline) {
         Member member = session.member();
-        if (was != session.isOnline() || member.mayBeKeptFor()) {
+        if (wasOnline != session.isOnline() || member.mayBeKeptFor()) {
             member.group().refresh(member);
         }
-        if (effect == Effect.ROOM && member.group().pending() > 0) {
+        if (effect == Effect.CREDIT && member.group().pending() > 0) {
             node.wantsWork(member);
         }
     }
 
-    private void ask(Group group) {
+    private void dispatchBacklog(Group group) {
         if (group.pending() > 0) {
             node.wantsWork(group);
         }

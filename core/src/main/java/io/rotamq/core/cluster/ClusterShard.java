@@ -6,7 +6,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.Keep;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Ids;
+import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.session.Session;
@@ -20,56 +20,56 @@ import org.jspecify.annotations.Nullable;
  * One shard's entry point to the cluster. Composes the shard's forwarders, receivers and key queue
  * ownership, and passes link events to them. Owned by the shard.
  */
-public final class Crossing {
-    private static final long REFRESH = 250;
+public final class ClusterShard {
+    private static final long REFRESH_MILLIS = 250;
     private static final EventType NODE_LEFT = EventType.info("node_left");
     private static final EventType NODE_LOST = EventType.warning("node_lost");
 
-    private final LocalShard home;
+    private final LocalShard shard;
     private final Cluster cluster;
-    private final Passages passages;
+    private final PendingRemoteAcks remoteAcks;
     private final RemoteDeliveries deliveries;
-    private final ToNodes toNodes;
+    private final PlainForwarder plainForwarder;
     private final CreditUpdates credits;
-    private final Arrivals arrivals;
-    private final Lanes lanes;
-    private final Evacuation evacuation;
-    private final Flushes flushes;
+    private final ForwardReceiver receiver;
+    private final KeyQueueOwnership keyQueues;
+    private final BacklogHandover backlogHandover;
+    private final FlushBarriers flushBarriers;
     private final TopicCache<Long> persistentPeers = new TopicCache<>();
     private long nextRefresh;
     private boolean wasHandedOver;
 
-    public Crossing(LocalShard home, Cluster cluster) {
-        this.home = home;
+    public ClusterShard(LocalShard shard, Cluster cluster) {
+        this.shard = shard;
         this.cluster = cluster;
         ClusterPorts ports = cluster.ports();
         ClusterSettings settings = ports.settings();
-        Ids ids = new Ids(ports.incarnation(), home.index());
-        this.passages = new Passages(home.meter(), settings.ackWait());
+        RequestIds ids = new RequestIds(ports.incarnation(), shard.index());
+        this.remoteAcks = new PendingRemoteAcks(shard.meter(), settings.ackWait());
         this.deliveries =
                 new RemoteDeliveries(
-                        home,
+                        shard,
                         ports.link(),
                         ids,
-                        passages,
+                        remoteAcks,
                         settings,
                         cluster.replicated().inDoubt());
-        this.toNodes = new ToNodes(home, ports.link(), ids, passages, settings);
-        this.credits = new CreditUpdates(home, ports.link());
-        this.arrivals = new Arrivals(home, ports.link(), credits);
-        this.lanes = new Lanes(home, cluster, deliveries, arrivals);
-        this.evacuation = new Evacuation(home, cluster, deliveries);
-        this.flushes = new Flushes(home, cluster);
+        this.plainForwarder = new PlainForwarder(shard, ports.link(), ids, remoteAcks, settings);
+        this.credits = new CreditUpdates(shard, ports.link());
+        this.receiver = new ForwardReceiver(shard, ports.link(), credits);
+        this.keyQueues = new KeyQueueOwnership(shard, cluster, deliveries, receiver);
+        this.backlogHandover = new BacklogHandover(shard, cluster, deliveries);
+        this.flushBarriers = new FlushBarriers(shard, cluster);
     }
 
     /** Starts tracking the copies of a publish that are sent to other nodes. */
-    public void begin(Message message) {
-        passages.begin(message);
+    public void beginPublish(Message message) {
+        remoteAcks.begin(message);
     }
 
     /** Ends the tracking; returns the answers that the PUBACK waits for, or null if none. */
-    public @Nullable Passage end() {
-        return passages.end();
+    public @Nullable PendingRemoteAck endPublish() {
+        return remoteAcks.end();
     }
 
     /** Sends a message once to each node in the bit set, for its plain subscribers. */
@@ -78,7 +78,7 @@ public final class Crossing {
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peer(Long.numberOfTrailingZeros(rest));
             if (peer != null) {
-                toNodes.send(
+                plainForwarder.send(
                         peer, message, peer.replicated && (stored & Long.lowestOneBit(rest)) != 0);
             }
         }
@@ -95,7 +95,7 @@ public final class Crossing {
     public boolean isFull(long peers) {
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peer(Long.numberOfTrailingZeros(rest));
-            if (peer != null && toNodes.isFull(peer)) {
+            if (peer != null && plainForwarder.isFull(peer)) {
                 return true;
             }
         }
@@ -104,7 +104,7 @@ public final class Crossing {
 
     /** Resumes the QoS 2 copies that were waiting for a message's commit. */
     public void confirmed() {
-        toNodes.confirmed();
+        plainForwarder.confirmed();
         deliveries.confirmed();
     }
 
@@ -116,21 +116,21 @@ public final class Crossing {
     public boolean retire(boolean handedOver) {
         boolean confirmed = handedOver && wasHandedOver;
         wasHandedOver = handedOver;
-        return cluster.replicated().retire(home.index(), confirmed);
+        return cluster.replicated().retire(shard.index(), confirmed);
     }
 
     void restoreForward(Peer peer, Message message, Keep keep) {
-        toNodes.restore(peer, message, keep);
+        plainForwarder.restore(peer, message, keep);
     }
 
     boolean isDoneWith(Peer peer) {
-        return !toNodes.hasStored(peer)
+        return !plainForwarder.hasStored(peer)
                 && !deliveries.awaits(peer)
                 && !cluster.retained().awaits(peer.name());
     }
 
     void afterCommit(Journal.Action action) {
-        home.afterCommit(-1, action);
+        shard.afterCommit(-1, action);
     }
 
     /** Sends a message to a group member on another node. */
@@ -148,37 +148,37 @@ public final class Crossing {
     public void unclaim(Member member, long epoch) {
         RemoteSession session = (RemoteSession) member.recipient();
         Effect effect = session.returned(epoch);
-        if (effect == Effect.RETURNED) {
-            home.returned(member.group());
-        } else if (effect == Effect.ROOM && member.group().pending() > 0) {
-            home.wantsWork(member);
+        if (effect == Effect.DRAINED) {
+            shard.returned(member.group());
+        } else if (effect == Effect.CREDIT && member.group().pending() > 0) {
+            shard.wantsWork(member);
         }
     }
 
     /** Reports to peers that the window of a local session has reopened. */
-    public void hasRoom(Session session) {
-        credits.hasRoom(session);
+    public void windowReopened(Session session) {
+        credits.windowReopened(session);
     }
 
     /** Runs an action once every message that any node routed before that revision has arrived. */
     public void flush(long revision, Runnable done) {
-        flushes.await(revision, done);
+        flushBarriers.await(revision, done);
     }
 
     void registryWiped() {
-        flushes.forgetRevisions();
+        flushBarriers.forgetRevisions();
     }
 
     void flushed(Peer peer, long id) {
-        flushes.answered(peer, id);
+        flushBarriers.answered(peer, id);
     }
 
     void whenFlushed(Peer peer, Runnable action) {
-        toNodes.whenFlushed(peer, action);
+        plainForwarder.whenFlushed(peer, action);
     }
 
-    public Lanes lanes() {
-        return lanes;
+    public KeyQueueOwnership keyQueues() {
+        return keyQueues;
     }
 
     /**
@@ -188,86 +188,86 @@ public final class Crossing {
      */
     public boolean leave() {
         cluster.leave();
-        return evacuation.proceed() && open() == 0 && lanes.isAtRest();
+        return backlogHandover.proceed() && inFlight() == 0 && keyQueues.isIdle();
     }
 
     /** The number of unanswered messages sent to other nodes. */
-    public int open() {
-        return deliveries.open() + toNodes.open();
+    public int inFlight() {
+        return deliveries.inFlight() + plainForwarder.inFlight();
     }
 
     public void tick(long now) {
         deliveries.tick(now);
-        toNodes.tick(now, cluster.hasHeard());
-        passages.tick(now);
-        arrivals.retryUnstorable();
-        lanes.tick(now);
-        flushes.tick(now);
+        plainForwarder.tick(now, cluster.hasHeard());
+        remoteAcks.tick(now);
+        receiver.retryUnstorable();
+        keyQueues.tick(now);
+        flushBarriers.tick(now);
         if (isFirst()) {
             cluster.retained().tick();
         }
         if (now >= nextRefresh) {
-            nextRefresh = now + REFRESH;
+            nextRefresh = now + REFRESH_MILLIS;
             credits.refresh();
             if (isFirst()) {
                 cluster.tick(now);
-                cluster.replicated().tick(now, home.archive());
+                cluster.replicated().tick(now, shard.archive());
             }
         }
     }
 
     private boolean isFirst() {
-        return home.index() == 0;
+        return shard.index() == 0;
     }
 
-    void directed(Peer peer, Frame.Directed frame) {
-        arrivals.directed(peer, frame);
+    void receiveDirected(Peer peer, Frame.Directed frame) {
+        receiver.receiveDirected(peer, frame);
     }
 
     void plain(Peer peer, Frame.Plain frame) {
-        arrivals.plain(peer, frame);
+        receiver.receivePlain(peer, frame);
     }
 
-    void retained(Peer peer, Frame.Retained frame) {
-        cluster.retained().arrived(peer.name(), frame, arrivals.retained(frame));
+    void receiveRetained(Peer peer, Frame.Retained frame) {
+        cluster.retained().arrived(peer.name(), frame, receiver.receiveRetained(frame));
     }
 
     void answered(Peer peer, Frame.Answer answer, long order) {
         if (!deliveries.answered(peer, answer, order)) {
-            toNodes.answered(peer, answer);
+            plainForwarder.answered(peer, answer);
         }
     }
 
-    void countRepeat() {
-        home.meter().count(Counter.CLUSTER_REPEATED);
+    void countDuplicate() {
+        shard.meter().count(Counter.CLUSTER_REPEATED);
     }
 
-    void up(Peer peer, long incarnation) {
-        peer.answerOwed(cluster.ports().link());
-        deliveries.up(peer, incarnation);
-        toNodes.up(peer, incarnation);
-        credits.up(peer);
+    void linkUp(Peer peer, long incarnation) {
+        peer.retryAnswers(cluster.ports().link());
+        deliveries.linkUp(peer, incarnation);
+        plainForwarder.linkUp(peer, incarnation);
+        credits.linkUp(peer);
         if (isFirst()) {
             cluster.retained().up(peer.name());
         }
     }
 
-    void down(Peer peer) {
-        deliveries.down(peer);
-        toNodes.down(peer);
+    void linkDown(Peer peer) {
+        deliveries.linkDown(peer);
+        plainForwarder.linkDown(peer);
         if (isFirst()) {
             cluster.retained().down(peer.name());
         }
     }
 
-    void dead(Peer peer) {
-        deliveries.dead(peer);
-        toNodes.dead(peer);
-        credits.dead(peer);
-        lanes.dead(peer);
+    void peerLost(Peer peer) {
+        deliveries.peerLost(peer);
+        plainForwarder.peerLost(peer);
+        credits.peerLost(peer);
+        keyQueues.peerLost(peer);
         if (isFirst()) {
             cluster.retained().dead(peer.name());
-            home.meter().event(peer.hasLeft() ? NODE_LEFT : NODE_LOST, peer, null);
+            shard.meter().event(peer.hasLeft() ? NODE_LEFT : NODE_LOST, peer, null);
         }
     }
 }

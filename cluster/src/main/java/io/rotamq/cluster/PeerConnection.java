@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * it, and all calls of the listener about this peer, on one thread, which is that of every process
  * of this node; any thread may {@link #send} and ask for the {@link #status}.
  */
-final class Peer {
-    private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
+final class PeerConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
     /** Doubling stops here; the longest wait is reached before. */
-    private static final int MOST_DOUBLINGS = 16;
+    private static final int MAXIMUM_DOUBLINGS = 16;
 
     /** Congestion is logged again only after it has been absent for this long. */
     private static final long CONGESTION_EPISODE_MILLIS = 60_000;
@@ -64,7 +64,7 @@ final class Peer {
     /**
      * @param hello what this node says to it
      */
-    Peer(
+    PeerConnection(
             Hello hello,
             String address,
             LinkSettings settings,
@@ -145,8 +145,8 @@ final class Peer {
         }
     }
 
-    @Nullable String objectionTo(Hello answer) {
-        return hello.objectionTo(answer, node, incarnation);
+    @Nullable String mismatch(Hello answer) {
+        return hello.mismatch(answer, node, incarnation);
     }
 
     /** The peer has answered. */
@@ -156,7 +156,7 @@ final class Peer {
         counters.ups.increment();
         LOG.info("link to {}: up", node);
         open = stream;
-        tell(() -> listener.up(node, incarnation));
+        notifyListener(() -> listener.up(node, incarnation));
     }
 
     /** The stream is gone. */
@@ -170,7 +170,7 @@ final class Peer {
         if (wasOpen) {
             counters.downs.increment();
             LOG.warn("link to {}: down, {}", node, reason);
-            tell(() -> listener.down(node, reason));
+            notifyListener(() -> listener.down(node, reason));
         }
         if (finishing) {
             finished.complete(null);
@@ -189,10 +189,12 @@ final class Peer {
         counters.failures.increment();
         breaker.recordFailure();
         LinkTiming timing = settings.timing();
-        long doubled = timing.firstRetry().toNanos() << Math.min(failuresInARow++, MOST_DOUBLINGS);
-        long most = Math.min(doubled, timing.longestRetry().toNanos());
+        long doubled =
+                timing.firstRetry().toNanos() << Math.min(failuresInARow++, MAXIMUM_DOUBLINGS);
+        long ceiling = Math.min(doubled, timing.longestRetry().toNanos());
         // Not all nodes at once when one of them comes back.
-        retryAfter(Duration.ofNanos(ThreadLocalRandom.current().nextLong(most / 2, most + 1)));
+        retryAfter(
+                Duration.ofNanos(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1)));
     }
 
     private void retryAfter(Duration delay) {
@@ -235,7 +237,7 @@ final class Peer {
     }
 
     /** A stream from it, which replaces an earlier one: of that nothing is heard any more. */
-    void adopt(IncomingStream stream) {
+    void accept(IncomingStream stream) {
         if (stream.isEnded()) {
             return;
         }
@@ -250,7 +252,7 @@ final class Peer {
 
     void received(List<Frame> frames) {
         for (Frame frame : frames) {
-            tell(() -> listener.received(node, frame));
+            notifyListener(() -> listener.received(node, frame));
         }
     }
 
@@ -261,9 +263,9 @@ final class Peer {
     }
 
     /** The edge of this loop: a fault of who is told must not end the stream for all others. */
-    private void tell(Runnable news) {
+    private void notifyListener(Runnable event) {
         try {
-            news.run();
+            event.run();
         } catch (RuntimeException e) {
             LOG.error("link to {}: what it sent, or its state, could not be handled", node, e);
         }

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class VocabularyTest {
-    private final Vocabulary vocabulary = new Vocabulary();
+class StringCacheTest {
+    private final StringCache vocabulary = new StringCache();
 
     @Test
     void readsEveryTextAsItIsHoweverManyThereAre() {

@@ -6,13 +6,13 @@ import java.util.List;
  * Assigns a task to one node by rendezvous (highest random weight) hashing. Nodes with the same
  * list of nodes agree, and only the share of a node that joins or leaves is reassigned.
  */
-public final class Responsible {
+public final class RendezvousHash {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
-    private Responsible() {}
+    private RendezvousHash() {}
 
     /** The node with the highest weight for the name; empty if the list is empty. */
-    public static String of(String name, List<String> nodes) {
+    public static String owner(String name, List<String> nodes) {
         String heaviest = "";
         long most = Long.MIN_VALUE;
         for (String node : nodes) {

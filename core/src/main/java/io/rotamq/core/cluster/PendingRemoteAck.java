@@ -7,50 +7,50 @@ import org.jspecify.annotations.Nullable;
  * forwarded copy is answered or queued in a backlog, or at the deadline. Owned by the publisher's
  * shard.
  */
-public final class Passage {
+public final class PendingRemoteAck {
     private final long deadline;
-    private int open;
-    private boolean over;
-    private @Nullable Runnable waiting;
+    private int unanswered;
+    private boolean expired;
+    private @Nullable Runnable onSettled;
 
-    Passage(long deadline) {
+    PendingRemoteAck(long deadline) {
         this.deadline = deadline;
     }
 
     /** Whether the acknowledgement may be sent. */
     public boolean isSettled() {
-        return over || open == 0;
+        return expired || unanswered == 0;
     }
 
     /** Sets the action to run when it is settled. */
-    public void waits(Runnable whenSettled) {
-        waiting = whenSettled;
+    public void whenSettled(Runnable action) {
+        onSettled = action;
     }
 
-    void departs() {
-        open++;
+    void forwarded() {
+        unanswered++;
     }
 
     void answered() {
-        open--;
+        unanswered--;
         settle();
     }
 
     /** Settles it if the deadline has passed; true if that happened now. */
-    boolean expires(long now) {
+    boolean expire(long now) {
         if (isSettled() || now < deadline) {
             return false;
         }
-        over = true;
+        expired = true;
         settle();
         return true;
     }
 
     private void settle() {
-        Runnable told = waiting;
-        if (isSettled() && told != null) {
-            waiting = null;
-            told.run();
+        Runnable action = onSettled;
+        if (isSettled() && action != null) {
+            onSettled = null;
+            action.run();
         }
     }
 }

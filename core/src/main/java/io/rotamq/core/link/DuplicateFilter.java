@@ -9,14 +9,17 @@ import org.jspecify.annotations.Nullable;
  * processed twice. Each of the peer's shards has its own counter, and so its own ring buffer.
  * Shared by the link thread and the shards; guarded by the monitor.
  */
-public final class Recognition {
-    /** Larger than the limit on a shard's unanswered messages ({@link Ids#MOST_OPEN}). */
+public final class DuplicateFilter {
+    /**
+     * Larger than the limit on a shard's unanswered messages ({@link
+     * RequestIds#MAXIMUM_IN_FLIGHT}).
+     */
     private static final int RING = 1 << 14;
 
-    private static final byte UNDER_WAY = -1;
+    private static final byte IN_PROGRESS = -1;
     private static final Verdict[] VERDICTS = Verdict.values();
 
-    private final @Nullable Ring[] rings = new @Nullable Ring[Ids.SHARDS];
+    private final @Nullable Ring[] rings = new @Nullable Ring[RequestIds.SHARDS];
 
     private static final class Ring {
         final long[] ids = new long[RING];
@@ -24,29 +27,29 @@ public final class Recognition {
     }
 
     /** The status of a request id. */
-    public sealed interface Known {}
+    public sealed interface Status {}
 
     /** Never seen, or too old to be resent. */
-    public record New() implements Known {}
+    public record New() implements Status {}
 
     /** Received but not yet answered. */
-    public record UnderWay() implements Known {}
+    public record InProgress() implements Status {}
 
-    public record Answered(Verdict verdict) implements Known {}
+    public record Answered(Verdict verdict) implements Status {}
 
-    private static final Known NEW = new New();
-    private static final Known IS_UNDER_WAY = new UnderWay();
+    private static final Status NEW = new New();
+    private static final Status IS_IN_PROGRESS = new InProgress();
 
     /** Returns the status of a received id, and marks a new one as in progress. */
-    public synchronized Known arrives(long id) {
+    public synchronized Status register(long id) {
         Ring ring = ring(id);
         int at = at(id);
         if (ring.ids[at] == id) {
             byte answer = ring.answers[at];
-            return answer == UNDER_WAY ? IS_UNDER_WAY : new Answered(VERDICTS[answer]);
+            return answer == IN_PROGRESS ? IS_IN_PROGRESS : new Answered(VERDICTS[answer]);
         }
         ring.ids[at] = id;
-        ring.answers[at] = UNDER_WAY;
+        ring.answers[at] = IN_PROGRESS;
         return NEW;
     }
 
@@ -60,11 +63,11 @@ public final class Recognition {
     }
 
     /** Whether a message has arrived and was not refused. */
-    public synchronized boolean isTaken(long id) {
+    public synchronized boolean isAccepted(long id) {
         Ring ring = ring(id);
         byte answer = ring.answers[at(id)];
         return ring.ids[at(id)] == id
-                && (answer == UNDER_WAY || VERDICTS[answer] == Verdict.ACCEPTED);
+                && (answer == IN_PROGRESS || VERDICTS[answer] == Verdict.ACCEPTED);
     }
 
     /** Forgets all ids, when a new process of the peer replaces the old one. */
@@ -73,7 +76,7 @@ public final class Recognition {
     }
 
     private Ring ring(long id) {
-        int shard = Ids.shard(id);
+        int shard = RequestIds.shard(id);
         Ring ring = rings[shard];
         if (ring == null) {
             ring = new Ring();
@@ -83,6 +86,6 @@ public final class Recognition {
     }
 
     private static int at(long id) {
-        return (int) Ids.count(id) & RING - 1;
+        return (int) RequestIds.count(id) & RING - 1;
     }
 }

@@ -10,11 +10,11 @@ import java.util.List;
  * About how many bytes a frame takes while it waits, in memory and then on the wire. The same for
  * the same frame, whenever it is asked: what was added when it came is subtracted when it goes.
  */
-final class FrameWeight {
+final class FrameSize {
     private static final int BASE = 64;
     private static final int ELEMENT = 32;
 
-    private FrameWeight() {}
+    private FrameSize() {}
 
     static long of(Frame frame) {
         return BASE

@@ -1,6 +1,6 @@
 package io.rotamq.core.registry;
 
-import io.rotamq.core.registry.Fact.Agreement;
+import io.rotamq.core.registry.AnnouncedRecord.Waiter;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.core.session.Routes.Announcer;
@@ -26,33 +26,33 @@ import org.jspecify.annotations.Nullable;
  * outlive their node. Shards report changes, and each record is rewritten until the registry
  * confirms it. All state is guarded by the monitor; writes of one key are issued in order.
  */
-public final class Announcements implements Announcer {
+public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
     public static final String PERSISTENT_ROUTE = "persistent=1";
 
-    private static final long RETRY = 1_000;
+    private static final long RETRY_MILLIS = 1_000;
 
     private final String node;
     private final Registry registry;
-    private final Map<String, Fact> facts = new LinkedHashMap<>();
+    private final Map<String, AnnouncedRecord> records = new LinkedHashMap<>();
     private final AtomicLong writes = new AtomicLong();
-    private @Nullable Fact registration;
+    private @Nullable AnnouncedRecord registration;
     private final boolean replicated;
-    private @Nullable Fact storeRecord;
+    private @Nullable AnnouncedRecord storeRecord;
     private long lastWrite;
-    private boolean begun;
+    private boolean started;
     private long nextRetry;
     private long latest;
 
     /** The highest revision that the watch has reported; 0 before the first snapshot. */
     private long watched;
 
-    public Announcements(String node, Registry registry) {
+    public RegistryAnnouncer(String node, Registry registry) {
         this(node, registry, false);
     }
 
     /** With a {@code replicated} store, the routes of persistent sessions are not leased either. */
-    public Announcements(String node, Registry registry, boolean replicated) {
+    public RegistryAnnouncer(String node, Registry registry, boolean replicated) {
         this.replicated = replicated;
         this.node = node;
         this.registry = registry;
@@ -62,15 +62,15 @@ public final class Announcements implements Announcer {
      * Registers the node and writes the records collected so far. Later changes are written at
      * once.
      */
-    public synchronized void begin(NodeRecord record) {
-        begun = true;
+    public synchronized void start(NodeRecord record) {
+        started = true;
         if (replicated) {
-            storeRecord = fact(new Keys.OfStore(node));
+            storeRecord = recordFor(new RegistryKey.OfStore(node));
             storeRecord.leased = false;
-            want(storeRecord, new Facts().with("incarnation", record.incarnation()).toString());
+            set(storeRecord, new Facts().with("incarnation", record.incarnation()).toString());
         }
-        registration = fact(new Keys.OfNode(node));
-        want(registration, record.toString());
+        registration = recordFor(new RegistryKey.OfNode(node));
+        set(registration, record.toString());
         rewrite();
     }
 
@@ -81,7 +81,7 @@ public final class Announcements implements Announcer {
 
     /** The revision that includes all changes, removals too; 0 while one is pending. */
     public synchronized long settledRevision() {
-        return unheld() == 0 ? lastWrite : 0;
+        return unconfirmed() == 0 ? lastWrite : 0;
     }
 
     /** Whether the registry has confirmed the record of this node's replicated store. */
@@ -96,10 +96,10 @@ public final class Announcements implements Announcer {
         if (storeRecord == null) {
             return true;
         }
-        if (storeRecord.held && storeRecord.value != null) {
-            want(storeRecord, null);
+        if (storeRecord.confirmed && storeRecord.value != null) {
+            set(storeRecord, null);
         }
-        return storeRecord.held;
+        return storeRecord.confirmed;
     }
 
     /** The number of writes issued to the registry, for metrics. */
@@ -108,37 +108,38 @@ public final class Announcements implements Announcer {
     }
 
     /** The number of records that the registry has not confirmed. */
-    public synchronized int unheld() {
-        return (int) facts.values().stream().filter(fact -> !fact.held).count();
+    public synchronized int unconfirmed() {
+        return (int) records.values().stream().filter(announced -> !announced.confirmed).count();
     }
 
     public synchronized int size() {
-        return facts.size();
+        return records.size();
     }
 
     @Override
     public synchronized void plain(TopicFilter filter, int shard, boolean subscribed) {
-        Fact fact = fact(new Keys.OfRoute(node, filter.toString()));
+        AnnouncedRecord announced = recordFor(new RegistryKey.OfRoute(node, filter.toString()));
         long bit = 1L << shard;
-        fact.shards = subscribed ? fact.shards | bit : fact.shards & ~bit;
-        wantRoute(fact);
+        announced.shards = subscribed ? announced.shards | bit : announced.shards & ~bit;
+        setRoute(announced);
     }
 
     @Override
     public void persistent(TopicFilter filter, int change) {
         if (replicated) {
             synchronized (this) {
-                Fact fact = fact(new Keys.OfRoute(node, filter.toString()));
-                fact.persistent += change;
-                wantRoute(fact);
+                AnnouncedRecord announced =
+                        recordFor(new RegistryKey.OfRoute(node, filter.toString()));
+                announced.persistent += change;
+                setRoute(announced);
             }
         }
     }
 
-    private void wantRoute(Fact fact) {
-        fact.leased = fact.persistent == 0;
-        String leasedValue = fact.shards == 0 ? null : "";
-        want(fact, fact.leased ? leasedValue : PERSISTENT_ROUTE);
+    private void setRoute(AnnouncedRecord announced) {
+        announced.leased = announced.persistent == 0;
+        String leasedValue = announced.shards == 0 ? null : "";
+        set(announced, announced.leased ? leasedValue : PERSISTENT_ROUTE);
     }
 
     @Override
@@ -146,35 +147,36 @@ public final class Announcements implements Announcer {
         if (member.hasLeft()) {
             return;
         }
-        Fact fact = fact(key(member));
-        Member known = fact.member;
+        AnnouncedRecord announced = recordFor(key(member));
+        Member known = announced.member;
         if (known != null && known.place() > member.place()) {
             // This member belongs to an ending session whose client has already reconnected.
             return;
         }
-        fact.member = member;
-        MemberRecord record = record(member);
-        fact.leased = !record.outlives() && !(replicated && record.durable());
-        want(fact, record.toString());
+        announced.member = member;
+        MemberRecord record = describe(member);
+        announced.leased = !record.persistent() && !(replicated && record.durable());
+        set(announced, record.toString());
     }
 
     @Override
     public synchronized void left(Member member) {
-        Fact fact = fact(key(member));
-        Member known = fact.member;
+        AnnouncedRecord announced = recordFor(key(member));
+        Member known = announced.member;
         if (known != null && !known.equals(member)) {
             // The client reconnected before its old session ended: keep the new member's record.
             return;
         }
-        fact.member = null;
-        want(fact, null);
+        announced.member = null;
+        set(announced, null);
     }
 
-    private Keys key(Member member) {
-        return new Keys.OfMember(node, member.group().toString(), member.recipient().clientId());
+    private RegistryKey key(Member member) {
+        return new RegistryKey.OfMember(
+                node, member.group().toString(), member.recipient().clientId());
     }
 
-    private static MemberRecord record(Member member) {
+    private static MemberRecord describe(Member member) {
         Recipient session = member.recipient();
         Attachment attachment = session.attachment();
         int[] identifiers = member.grant().identifiers();
@@ -189,116 +191,121 @@ public final class Announcements implements Announcer {
                 identifiers.length == 0 ? 0 : identifiers[0]);
     }
 
-    private Fact fact(Keys key) {
-        return facts.computeIfAbsent(key.text(), Fact::new);
+    private AnnouncedRecord recordFor(RegistryKey key) {
+        return records.computeIfAbsent(key.text(), AnnouncedRecord::new);
     }
 
-    private void want(Fact fact, @Nullable String value) {
-        if (value != null && value.equals(fact.value)) {
+    private void set(AnnouncedRecord announced, @Nullable String value) {
+        if (value != null && value.equals(announced.value)) {
             return;
         }
-        if (value == null && fact.value == null) {
-            forget(fact);
+        if (value == null && announced.value == null) {
+            forget(announced);
             return;
         }
-        fact.value = value;
-        if (begun) {
-            write(fact);
+        announced.value = value;
+        if (started) {
+            write(announced);
         }
     }
 
-    private void forget(Fact fact) {
-        if (fact.value == null && !fact.underWay && (fact.held || fact.version == 0)) {
-            facts.remove(fact.key, fact);
+    private void forget(AnnouncedRecord announced) {
+        if (announced.value == null
+                && !announced.writing
+                && (announced.confirmed || announced.version == 0)) {
+            records.remove(announced.key, announced);
         }
     }
 
-    private void write(Fact fact) {
-        fact.held = false;
-        fact.underWay = true;
-        long version = ++fact.version;
+    private void write(AnnouncedRecord announced) {
+        announced.confirmed = false;
+        announced.writing = true;
+        long version = ++announced.version;
         writes.incrementAndGet();
-        String value = fact.value;
+        String value = announced.value;
         // A later process of this node may have written the store's record again.
-        long expected = fact.equals(storeRecord) ? fact.revision : Registry.ANY;
+        long expected = announced.equals(storeRecord) ? announced.revision : Registry.ANY;
         registry.write(
                 value == null
-                        ? new Write(fact.key, null, expected, false)
-                        : Write.put(fact.key, value, fact.leased),
+                        ? new Write(announced.key, null, expected, false)
+                        : Write.put(announced.key, value, announced.leased),
                 new Registry.Answer() {
                     @Override
                     public void written(long revision) {
-                        holds(fact, version, revision);
+                        confirmed(announced, version, revision);
                     }
 
                     @Override
                     public void conflicted(@Nullable Entry present) {
-                        holds(fact, version, expected);
+                        confirmed(announced, version, expected);
                     }
 
                     @Override
                     public void failed(String reason) {
-                        fails(fact, version);
+                        writeFailed(announced, version);
                     }
                 });
     }
 
-    private void holds(Fact fact, long version, long revision) {
-        List<Agreement> reached;
+    private void confirmed(AnnouncedRecord announced, long version, long revision) {
+        List<Waiter> waiters;
         synchronized (this) {
-            if (version != fact.version) {
+            if (version != announced.version) {
                 return;
             }
-            fact.underWay = false;
-            fact.held = !replicated || fact.value == null || revision > fact.overwritten;
-            fact.overwritten = 0;
-            fact.revision = revision;
+            announced.writing = false;
+            announced.confirmed =
+                    !replicated || announced.value == null || revision > announced.overwritten;
+            announced.overwritten = 0;
+            announced.revision = revision;
             lastWrite = Math.max(lastWrite, revision);
-            if (fact.value != null) {
+            if (announced.value != null) {
                 latest = Math.max(latest, revision);
             }
-            reached = fact.takeWaiting();
-            keepNewerThanRegistration(fact);
-            forget(fact);
+            waiters = announced.takeWaiters();
+            keepNewerThanRegistration(announced);
+            forget(announced);
         }
-        reached.forEach(Agreement::holds);
+        waiters.forEach(Waiter::confirmed);
     }
 
     /** Peers treat a record older than its node's registration as left over by a dead process. */
-    private void keepNewerThanRegistration(Fact written) {
-        if (registration == null || !registration.held) {
+    private void keepNewerThanRegistration(AnnouncedRecord written) {
+        if (registration == null || !registration.confirmed) {
             return;
         }
-        for (Fact fact :
-                written.equals(registration) ? List.copyOf(facts.values()) : List.of(written)) {
-            if (fact.held
-                    && fact.value != null
-                    && fact.revision < registration.revision
-                    && fact.persistent == 0) {
-                write(fact);
+        for (AnnouncedRecord announced :
+                written.equals(registration) ? List.copyOf(records.values()) : List.of(written)) {
+            if (announced.confirmed
+                    && announced.value != null
+                    && announced.revision < registration.revision
+                    && announced.persistent == 0) {
+                write(announced);
             }
         }
     }
 
-    private synchronized void fails(Fact fact, long version) {
-        if (version == fact.version) {
-            fact.underWay = false;
+    private synchronized void writeFailed(AnnouncedRecord announced, long version) {
+        if (version == announced.version) {
+            announced.writing = false;
         }
     }
 
     /** Periodically retries failed writes. */
     public synchronized void tick(long now) {
-        if (begun && now >= nextRetry) {
-            nextRetry = now + RETRY;
+        if (started && now >= nextRetry) {
+            nextRetry = now + RETRY_MILLIS;
             rewrite();
         }
     }
 
     private void rewrite() {
-        for (Fact fact : List.copyOf(facts.values())) {
+        for (AnnouncedRecord announced : List.copyOf(records.values())) {
             // The first snapshot usually shows that a recovered route is still there.
-            if (!fact.held && !fact.underWay && (watched != 0 || fact.persistent == 0)) {
-                write(fact);
+            if (!announced.confirmed
+                    && !announced.writing
+                    && (watched != 0 || announced.persistent == 0)) {
+                write(announced);
             }
         }
     }
@@ -310,19 +317,22 @@ public final class Announcements implements Announcer {
         if (registration != null) {
             write(registration);
         }
-        for (Fact fact : List.copyOf(facts.values())) {
+        for (AnnouncedRecord announced : List.copyOf(records.values())) {
             // The snapshot that follows shows whether a persistent route is missing.
-            if (!fact.equals(registration) && fact.persistent == 0) {
-                write(fact);
+            if (!announced.equals(registration) && announced.persistent == 0) {
+                write(announced);
             }
         }
     }
 
     /** Restores a record of this node that someone else has deleted. */
     public synchronized void removed(String key, long revision) {
-        Fact fact = facts.get(key);
-        if (fact != null && fact.value != null && fact.held && fact.revision < revision) {
-            fact.held = false;
+        AnnouncedRecord announced = records.get(key);
+        if (announced != null
+                && announced.value != null
+                && announced.confirmed
+                && announced.revision < revision) {
+            announced.confirmed = false;
         }
     }
 
@@ -340,49 +350,53 @@ public final class Announcements implements Announcer {
             latest = Math.min(latest, revision);
         }
         watched = revision;
-        List<Member> aged = new ArrayList<>(0);
+        List<Member> changed = new ArrayList<>(0);
         Map<String, Entry> present = new HashMap<>();
         own.forEach(entry -> present.put(entry.key(), entry));
-        for (Fact fact : List.copyOf(facts.values())) {
-            Entry entry = present.remove(fact.key);
-            Member member = entry == null ? null : seen(entry);
+        for (AnnouncedRecord announced : List.copyOf(records.values())) {
+            Entry entry = present.remove(announced.key);
+            Member member = entry == null ? null : observed(entry);
             if (member != null) {
-                aged.add(member);
+                changed.add(member);
             }
             String value = entry == null ? null : entry.value();
-            boolean wrong = fact.value == null ? value != null : !fact.value.equals(value);
-            if (wrong && begun && !fact.underWay && (!first || fact.revision <= revision)) {
-                write(fact);
-            } else if (entry != null && fact.persistent > 0 && fact.version == 0) {
-                fact.held = true;
-                fact.revision = entry.revision();
+            boolean wrong =
+                    announced.value == null ? value != null : !announced.value.equals(value);
+            if (wrong
+                    && started
+                    && !announced.writing
+                    && (!first || announced.revision <= revision)) {
+                write(announced);
+            } else if (entry != null && announced.persistent > 0 && announced.version == 0) {
+                announced.confirmed = true;
+                announced.revision = entry.revision();
             }
         }
-        Set<String> strangers = new HashSet<>(present.keySet());
-        for (String key : strangers) {
-            Fact fact = new Fact(key);
-            facts.put(key, fact);
-            if (begun) {
-                write(fact);
+        Set<String> leftOver = new HashSet<>(present.keySet());
+        for (String key : leftOver) {
+            AnnouncedRecord announced = new AnnouncedRecord(key);
+            records.put(key, announced);
+            if (started) {
+                write(announced);
             }
         }
-        return aged;
+        return changed;
     }
 
     /**
      * Handles a watched write of one of this node's keys; returns the member whose revision
      * changed.
      */
-    public synchronized @Nullable Member seen(Entry entry) {
+    public synchronized @Nullable Member observed(Entry entry) {
         watched = Math.max(watched, entry.revision());
-        Fact fact = facts.get(entry.key());
-        if (fact == null || !entry.value().equals(fact.value)) {
-            if (replicated && begun) {
+        AnnouncedRecord announced = records.get(entry.key());
+        if (announced == null || !entry.value().equals(announced.value)) {
+            if (replicated && started) {
                 repair(entry);
             }
             return null;
         }
-        Member member = fact.member;
+        Member member = announced.member;
         if (member == null) {
             return null;
         }
@@ -399,12 +413,12 @@ public final class Announcements implements Announcer {
 
     /** Undoes a late write of a fenced process of this node, at the next retry. */
     private void repair(Entry entry) {
-        Fact fact = facts.get(entry.key());
-        if (fact != null) {
-            fact.overwritten = entry.revision();
-            fact.held &= fact.revision > entry.revision();
-        } else if (!(Keys.parse(entry.key()) instanceof Keys.OfStore)) {
-            facts.put(entry.key(), new Fact(entry.key()));
+        AnnouncedRecord announced = records.get(entry.key());
+        if (announced != null) {
+            announced.overwritten = entry.revision();
+            announced.confirmed &= announced.revision > entry.revision();
+        } else if (!(RegistryKey.parse(entry.key()) instanceof RegistryKey.OfStore)) {
+            records.put(entry.key(), new AnnouncedRecord(entry.key()));
         }
     }
 
@@ -414,30 +428,30 @@ public final class Announcements implements Announcer {
      */
     public synchronized boolean await(
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
-        List<Fact> open = new ArrayList<>(0);
+        List<AnnouncedRecord> pending = new ArrayList<>(0);
         for (SubscriptionFilter filter : subscriptions) {
-            Fact fact = facts.get(key(clientId, filter).text());
-            if (fact != null && !fact.held) {
-                open.add(fact);
+            AnnouncedRecord announced = records.get(key(clientId, filter).text());
+            if (announced != null && !announced.confirmed) {
+                pending.add(announced);
             }
         }
-        if (open.isEmpty()) {
+        if (pending.isEmpty()) {
             return false;
         }
-        Agreement agreement = new Agreement(open.size(), action);
-        open.forEach(fact -> fact.awaits(agreement));
+        Waiter waiter = new Waiter(pending.size(), action);
+        pending.forEach(announced -> announced.addWaiter(waiter));
         return true;
     }
 
     /** Why the registry refuses to record a subscription; null if it is recorded or pending. */
     public synchronized @Nullable String refusal(String clientId, SubscriptionFilter filter) {
-        Fact fact = facts.get(key(clientId, filter).text());
-        return fact == null || fact.held ? null : registry.writeRefusal();
+        AnnouncedRecord announced = records.get(key(clientId, filter).text());
+        return announced == null || announced.confirmed ? null : registry.writeRefusal();
     }
 
-    private Keys key(String clientId, SubscriptionFilter filter) {
+    private RegistryKey key(String clientId, SubscriptionFilter filter) {
         return filter.isShared()
-                ? new Keys.OfMember(node, filter.toString(), clientId)
-                : new Keys.OfRoute(node, filter.toString());
+                ? new RegistryKey.OfMember(node, filter.toString(), clientId)
+                : new RegistryKey.OfRoute(node, filter.toString());
     }
 }
