@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the manual against the repository: test names, case tags, links and drop reasons. */
 class PagesTest {
     private static final Path ROOT = Path.of("..");
+    private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*Test)(?:\\.(\\w+))?`");
     private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
     private static final Pattern CASE_ROW = Pattern.compile("(?m)^- `(C\\d+)` ");
@@ -64,7 +66,7 @@ class PagesTest {
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
-                Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+                Stream<Path> docs = Files.walk(DOCS)) {
             return Stream.concat(top, docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
@@ -102,6 +104,32 @@ class PagesTest {
         }
     }
 
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        String index = read(DOCS.resolve("README.md"));
+        assertThat(pages())
+                .filteredOn(page -> page.startsWith(DOCS) && !page.getParent().equals(DOCS))
+                .isNotEmpty()
+                .allMatch(page -> index.contains("](" + DOCS.relativize(page) + ")"));
+    }
+
+    @Test
+    void onlyThePagesForContributorsNameTests() throws IOException {
+        assertThat(pages())
+                .filteredOn(page -> TEST.matcher(read(page)).find())
+                .allMatch(
+                        page ->
+                                page.startsWith(DOCS.resolve("internals"))
+                                        || page.endsWith("CONTRIBUTING.md"));
+    }
+
+    /** Installed configuration files and the messages of earlier releases name these paths. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "configuration", "deploy", "migrating", "sharing"})
+    void aPathThatAReleaseNamesPointsToItsPage(String name) {
+        assertThat(read(DOCS.resolve(name + ".md"))).contains("/" + name + ".md)");
+    }
+
     private static List<String> anchors(Path page) {
         return read(page)
                 .lines()
@@ -114,7 +142,7 @@ class PagesTest {
     @Test
     void theListedCasesAreExactlyThoseWithTaggedTests() {
         List<String> listed =
-                CASE_ROW.matcher(read(ROOT.resolve("docs/cases.md")))
+                CASE_ROW.matcher(read(ROOT.resolve("docs/internals/cases.md")))
                         .results()
                         .map(row -> row.group(1))
                         .toList();
@@ -137,7 +165,7 @@ class PagesTest {
 
     @Test
     void everyDropReasonIsDocumented() {
-        String page = read(ROOT.resolve("docs/operations.md"));
+        String page = read(ROOT.resolve("docs/operations/running.md"));
         assertThat(DropReason.values())
                 .allMatch(reason -> page.contains("| `" + reason.label() + "` |"));
     }

@@ -28,11 +28,11 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /**
  * Holds the tests against the lists of statements: no test names a statement that does not exist,
  * and every statement that binds a server has a test, or an entry with the reason in
- * docs/conformance.md.
+ * docs/internals/conformance.md.
  */
 class ConformanceListTest {
     private static final Path CLASSES = Path.of("target", "test-classes");
-    private static final Path PAGE = Path.of("..", "docs", "conformance.md");
+    private static final Path PAGE = Path.of("..", "docs", "internals", "conformance.md");
     private static final Pattern ROW =
             Pattern.compile("(?m)^([MX][^,]*),(?:\"[^\"]*\"|[^,]*),([a-z]+),");
     private static final Pattern ENTRY =

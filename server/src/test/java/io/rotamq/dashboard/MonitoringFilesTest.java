@@ -87,7 +87,7 @@ class MonitoringFilesTest {
 
     @Test
     void theManualNamesExportedMetrics() throws IOException {
-        check(Files.readString(Path.of("../docs/monitoring.md")));
+        check(Files.readString(Path.of("../docs/operations/monitoring.md")));
     }
 
     private void check(String queries) {

@@ -30,7 +30,8 @@ final class ColdLocationOptions {
                     "storage.cold.directory",
                     new OptionalDirectory(),
                     "",
-                    "Enables the [cold tier](cold-tier.md) of streams in this directory.");
+                    "Enables the [cold tier](../operations/cold-tier.md) of streams in this"
+                            + " directory.");
     static final Setting<String> BUCKET =
             Setting.of(
                     "storage.cold.s3.bucket",

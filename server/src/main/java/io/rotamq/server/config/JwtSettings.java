@@ -31,8 +31,8 @@ public record JwtSettings(
                     "security.jwt.secret",
                     Kinds.secret(),
                     "",
-                    "Enables [JWT login](access.md#jwt) with this HMAC key of at least 32 bytes."
-                            + " Never shown.");
+                    "Enables [JWT login](../operations/access.md#jwt) with this HMAC key of at"
+                            + " least 32 bytes. Never shown.");
     static final Setting<Optional<Path>> JWKS_FILE =
             Setting.of(
                     "security.jwt.jwks-file",

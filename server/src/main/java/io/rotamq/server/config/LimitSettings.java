@@ -80,7 +80,7 @@ public record LimitSettings(
                     Quantities.sizeOrShareOfHeap(MIB, 1024 * GIB),
                     "40%",
                     "Messages held in all queues, backlogs and windows together. Each group and"
-                            + " session gets a [quota](operations.md#memory) of it.");
+                            + " session gets a [quota](../operations/running.md#memory) of it.");
     static final Setting<Long> OUTBOUND_BUFFER =
             Setting.of(
                     "limits.outbound-buffer",

@@ -137,7 +137,8 @@ public record Listeners(
                 listener + ".proxy-protocol",
                 FLAG,
                 "false",
-                "Require a [PROXY protocol](access.md#behind-a-proxy) header, version 1 or 2.");
+                "Require a [PROXY protocol](../operations/access.md#behind-a-proxy) header, version"
+                        + " 1 or 2.");
     }
 
     private static Listener listener(

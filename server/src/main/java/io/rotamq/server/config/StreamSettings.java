@@ -26,7 +26,7 @@ public record StreamSettings(List<StreamDefinition> declared) {
     static final Section SECTION =
             new Section(
                     "Streams",
-                    "See [streams](streams.md), also for the options of a subscription.",
+                    "See [streams](../guides/streams.md), also for the options of a subscription.",
                     List.of(STREAMS));
 
     public StreamSettings {

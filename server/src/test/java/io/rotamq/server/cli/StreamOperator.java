@@ -63,7 +63,7 @@ record StreamOperator(String url) {
 
     /** The first code block of the manual in a language. */
     static String example(String language) throws IOException {
-        String page = Files.readString(Path.of("../docs/streams.md"));
+        String page = Files.readString(Path.of("../docs/guides/streams.md"));
         int from = page.indexOf('\n', page.indexOf("```" + language)) + 1;
         return page.substring(from, page.indexOf("```", from));
     }

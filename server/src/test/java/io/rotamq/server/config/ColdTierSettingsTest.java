@@ -18,7 +18,8 @@ class ColdTierSettingsTest {
     @TempDir Path directory;
 
     private static String example() throws IOException {
-        return Files.readString(Path.of("../docs/cold-tier.md")).split("```(yaml)?\n", -1)[1];
+        return Files.readString(Path.of("../docs/operations/cold-tier.md"))
+                .split("```(yaml)?\n", -1)[1];
     }
 
     private ColdTierSettings read(String yaml) throws Exception {

@@ -2,7 +2,7 @@ package io.rotamq.server.config;
 
 import java.util.Map;
 
-/** Writes {@code docs/configuration.md} from the table of settings. */
+/** Writes {@code docs/reference/configuration.md} from the table of settings. */
 final class ReferencePage {
     private static final String INTRO =
             """

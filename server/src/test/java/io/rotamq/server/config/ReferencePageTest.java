@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The reference page, and the sample file that operators start from. */
 class ReferencePageTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final Path SAMPLE = Path.of("src/main/dist/rotamq.yaml");
 
     @Test
@@ -22,9 +22,7 @@ class ReferencePageTest {
         }
 
         assertThat(Files.readString(PAGE))
-                .as(
-                        "docs/configuration.md is out of date; its first lines say how to write it"
-                                + " anew")
+                .as("%s is out of date; its header says how to regenerate it", PAGE)
                 .isEqualTo(ReferencePage.text());
     }
 
