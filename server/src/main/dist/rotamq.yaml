@@ -1,19 +1,19 @@
-# RotaMQ: sample configuration. As it stands it changes nothing. Lines that begin with # and one
-# space explain; all others show the default, to be changed when their # is removed.
-# docs/configuration.md describes every setting, and "rotamq config check rotamq.yaml" tells
-# whether this file is right.
+# RotaMQ: sample configuration. Everything is commented out. Lines that begin with "# " explain;
+# the others show the default, or an example of a file name or rule. Remove the # to change one.
+# docs/reference/configuration.md describes every setting; "rotamq config check rotamq.yaml"
+# validates this file.
 
 #node:
-#  data: data               # for what outlives the process; counts from this file's directory
-#  shards: 0                # event loops; 0: one for two cores
+#  data: data               # persistent state; relative to this file's directory
+#  shards: 0                # event loops; 0: one per two cores
 
-# What outlives the process: sessions with an expiry, what waits for them, retained messages.
+# Persistent sessions, their queued messages, retained messages and streams.
 #storage:
 #  enabled: true
-#  sync: commit             # commit: survives a power cut; os: survives the death of the process
-#  reserve: 1GiB            # of the disk stays free; publishes are refused before
-#  queue: 64MiB             # what may wait for the disk
-#  write-buffers: 64MiB     # memory outside of the heap
+#  sync: commit             # commit: survives a power cut; os: survives a process crash
+#  reserve: 1GiB            # free disk space, below which publishes are refused
+#  queue: 64MiB             # pending disk writes
+#  write-buffers: 64MiB     # off-heap memory
 #  block-cache: 32MiB
 
 # Plain TCP. Other hosts can connect when host is an address of this machine, or 0.0.0.0 for all of
@@ -45,14 +45,16 @@
 #  enabled: false
 #  port: 8084
 
-# Health, metrics, and rotamq groups. It knows no users.
+# Health, metrics, the dashboard and the API. Without tokens-file, anyone who reaches the port can
+# publish and change rules. Add a token with: rotamq token create NAME --role admin --file tokens
 #admin:
 #  enabled: true
 #  host: 127.0.0.1
 #  port: 8080
+#  tokens-file: tokens      # not set by default
 
-# Without users everybody can connect, from this machine only. "rotamq passwd users alice" adds one
-# to a file of users; then security.users-file names that file.
+# Without users, any client on this machine can connect. "rotamq passwd users alice" adds a user to
+# the file "users"; then set security.users-file to that file.
 #security:
 #  allow-anonymous: loopback
 
@@ -61,30 +63,30 @@
 #  connect-timeout: 10s
 #  max-packet-size: 1MiB
 #  max-subscriptions-per-session: 10000
-#  memory: 40%              # messages in all queues together, of the heap
+#  memory: 40%              # of the heap, for all queued messages
 
 #session:
-#  max-expiry: 4294967295   # seconds, this many: for ever; or 7d
+#  max-expiry: 4294967295   # seconds (this value: no expiry), or 7d
 #  max-inflight: 100
 #  max-queued-messages: 1000
 #  max-queued-age: 0         # or 7d: older messages are dropped
 #  queue-overflow: drop_oldest
 #  memory: 20%              # of the heap; identifiers, subscriptions and wills of all sessions
 
-# Shared subscriptions. The first rule that matches a group overrides what it says.
+# Shared subscriptions. The first rule that matches a group overrides these defaults.
 #sharing:
 #  enabled: true
 #  default-strategy: round_robin_per_group
 #  # round_robin, random, sticky, local, hash_clientid, hash_topic, least_inflight, failover,
-#  # exclusive, key_shared: docs/sharing.md says what each promises
+#  # exclusive, key_shared: see docs/guides/sharing.md
 #  initial-pick: random     # of sticky; local, hash_clientid, hash_topic
 #  key: client-id           # of key_shared; topic, topic-level:2, user-property:device
-#  offline-members: skip    # keep: a member that is away keeps its turn
+#  offline-members: skip    # keep: queue an offline member's share for it
 #  max-members: 1000000
 #  backlog:
 #    max-messages: 100000
 #    max-bytes: 256MiB
-#    max-lane-messages: 10000 # of one key of key_shared
+#    max-lane-messages: 10000 # per key of key_shared
 #    overflow: slow         # drop_oldest, reject_new
 #    high-water: 1000
 #    slow-limit: 30s

@@ -4,47 +4,43 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The HTTP port for operators. */
+/** The settings of the admin HTTP port. */
 final class AdminSettings {
     static final Setting<Boolean> ENABLED =
-            Setting.of(
-                    "admin.enabled",
-                    Kinds.flag(),
-                    "true",
-                    "Listen for HTTP requests of operators.");
+            Setting.of("admin.enabled", ValueTypes.flag(), "true", "Serve the admin port.");
     static final Setting<String> HOST =
             Setting.of(
                     "admin.host",
-                    Kinds.host(),
+                    ValueTypes.host(),
                     "127.0.0.1",
                     "The address to listen on. Without `admin.tokens-file`, anyone who reaches it"
                             + " can publish and change rules and streams.");
     static final Setting<Integer> PORT =
-            Setting.of("admin.port", Quantities.port(), "8080", "The port; 0 picks a free one.");
+            Setting.of("admin.port", NumericTypes.port(), "8080", "The port; 0 picks a free one.");
 
     static final Setting<Optional<Path>> TOKENS_FILE =
             Setting.of(
                     "admin.tokens-file",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The file that `rotamq token create` writes. If set, everything but `/health`"
                             + " needs a token. Changes to the file apply to the next request.");
     static final Setting<Boolean> TLS =
             Setting.of(
                     "admin.tls.enabled",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
                     "Serve HTTPS instead of HTTP. `tls.versions` and `tls.reload-interval` apply.");
     static final Setting<Optional<Path>> CERTIFICATE =
-            Setting.like(
+            Setting.withFallback(
                     TlsSettings.CERTIFICATE,
                     "admin.tls.certificate",
                     "The PEM file with the certificate, followed by its chain.");
     static final Setting<Optional<Path>> PRIVATE_KEY =
-            Setting.like(
+            Setting.withFallback(
                     TlsSettings.PRIVATE_KEY, "admin.tls.private-key", "The PEM file with its key.");
     static final Setting<String> PASSWORD =
-            Setting.like(
+            Setting.withFallback(
                     TlsSettings.PRIVATE_KEY_PASSWORD,
                     "admin.tls.private-key-password",
                     "The password of an encrypted key.");

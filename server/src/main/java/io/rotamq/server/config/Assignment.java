@@ -8,12 +8,11 @@ import java.util.Map;
  * A setting given on the command line.
  *
  * @param option the option that gave it: {@code --set}, {@code --data}
- * @param key the setting's key; empty when what was typed had none
- * @param value its text
+ * @param key empty if the argument had no key
  */
 public record Assignment(String option, String key, String value) {
 
-    /** What follows {@code --set}: {@code key=value}. */
+    /** Parses the {@code key=value} argument of {@code --set}. */
     public static Assignment set(String text) {
         int equals = text.indexOf('=');
         return equals < 0
@@ -21,27 +20,27 @@ public record Assignment(String option, String key, String value) {
                 : new Assignment("--set", text.substring(0, equals), text.substring(equals + 1));
     }
 
-    /** What follows {@code --data}. */
+    /** The argument of {@code --data}. */
     public static Assignment data(String directory) {
         return new Assignment("--data", NodeSettings.DATA.key(), directory);
     }
 
-    /** Of two assignments of one key the later one counts, as users of command lines expect. */
-    static Map<Setting<?>, Raw> read(List<Assignment> assignments, Catalogue catalogue)
+    /** The last assignment of a key wins, as is usual on command lines. */
+    static Map<Setting<?>, RawValue> read(List<Assignment> assignments, Schema schema)
             throws ConfigurationException {
-        Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         for (Assignment each : assignments) {
             if (each.key.isEmpty()) {
                 throw new ConfigurationException(
                         each.option + " " + each.value + ": not of the form key=value");
             }
-            Setting<?> setting = catalogue.find(each.key);
+            Setting<?> setting = schema.find(each.key);
             if (setting == null) {
                 throw ConfigurationException.at(
-                        new Origin.CommandLine(each.option), each.key, catalogue.unknown(each.key));
+                        new Origin.CommandLine(each.option), each.key, schema.unknown(each.key));
             }
             Origin origin = new Origin.CommandLine(each.option);
-            assigned.put(setting, new Raw.Scalar(each.key, each.value, origin));
+            assigned.put(setting, new RawValue.Scalar(each.key, each.value, origin));
         }
         return assigned;
     }

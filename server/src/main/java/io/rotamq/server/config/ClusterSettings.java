@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node is one of several.
+ * The settings under {@code cluster}.
  *
- * @param enabled false: it is alone, and nothing of the rest counts
- * @param node its name, which no other node of the cluster has
- * @param prefix of all keys in etcd; names the cluster
+ * @param enabled false for a standalone broker, which ignores the other settings
+ * @param node the name, unique in the cluster
+ * @param prefix the prefix of all keys in etcd, which identifies the cluster
  */
 public record ClusterSettings(
         boolean enabled,
@@ -60,11 +60,11 @@ public record ClusterSettings(
             int adoptionPort) {}
 
     /**
-     * Where the nodes find each other.
+     * The connection to etcd.
      *
      * @param endpoints as {@code host:port} or URL
-     * @param ca whom to trust; null without TLS, or for whom the system trusts
-     * @param leaseTtl after which a silent node counts as lost
+     * @param ca the CA certificates; null for plain text or the system's trust store
+     * @param leaseTtl how long a node may be out of contact before it counts as lost
      */
     public record Etcd(
             List<String> endpoints,
@@ -74,7 +74,7 @@ public record ClusterSettings(
             @Nullable Path certificate,
             @Nullable Path privateKey,
             Duration leaseTtl) {
-        /** Without the password: records end up in logs. */
+        /** Omits the password, because records are logged. */
         @Override
         public String toString() {
             return "Etcd[endpoints=" + endpoints + ", user=" + user + "]";
@@ -82,11 +82,11 @@ public record ClusterSettings(
     }
 
     /**
-     * How the nodes talk to each other.
+     * The link between nodes.
      *
-     * @param advertise where the other nodes reach this one; empty: where it listens
-     * @param ca null: in the clear
-     * @param queue bytes that may wait for one peer
+     * @param advertise the address that peers connect to; empty for the listening address
+     * @param ca the CA certificates; null for plain text
+     * @param queue the size of the send queue per peer, in bytes
      */
     public record Link(
             String host,
@@ -97,7 +97,7 @@ public record ClusterSettings(
             @Nullable Path privateKey,
             long queue) {}
 
-    /** How long this node waits for others. */
+    /** How long this node waits for its peers. */
     public record Patience(
             Duration answer,
             Duration acknowledgement,
@@ -108,82 +108,86 @@ public record ClusterSettings(
     static final Setting<Boolean> ENABLED =
             Setting.of(
                     "cluster.enabled",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
-                    "Whether this node is one of several that find each other through etcd.");
+                    "Whether this node joins a cluster through etcd.");
     static final Setting<String> NODE_NAME =
             Setting.of(
                     "cluster.node",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
-                    "The name of this node, which no other of the cluster has: up to 64 letters,"
-                            + " digits, dots, dashes and underscores. Members of groups on other"
-                            + " nodes are ordered by it.");
+                    "This node's unique name: up to 64 letters, digits, dots, dashes and"
+                        + " underscores. Group members on other nodes are ordered by their node's"
+                        + " name.");
     static final Setting<String> PREFIX =
             Setting.of(
                     "cluster.prefix",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "/rotamq/",
-                    "What all keys in etcd begin with: clusters with different prefixes know"
-                            + " nothing of each other.");
+                    "The prefix of all keys in etcd. Clusters with different prefixes are"
+                            + " independent.");
     static final Setting<String> ENDPOINTS =
             Setting.of(
                     "cluster.etcd.endpoints",
-                    Kinds.commaSeparated(),
+                    ValueTypes.commaSeparated(),
                     "127.0.0.1:2379",
-                    "Where etcd is: one or more `host:port` or URLs, separated by commas.");
+                    "The addresses of etcd: `host:port` or URLs, separated by commas.");
     static final Setting<String> USER =
             Setting.of(
-                    "cluster.etcd.user", Kinds.text(), "", "The user of etcd, if it asks for one.");
+                    "cluster.etcd.user",
+                    ValueTypes.text(),
+                    "",
+                    "The user name, if etcd requires authentication.");
     static final Setting<String> PASSWORD =
             Setting.of(
                     "cluster.etcd.password",
-                    Kinds.secret(),
+                    ValueTypes.secret(),
                     "",
                     "The password of that user. Never shown. Prefer the environment to the command"
                             + " line.");
     static final Setting<Optional<Path>> ETCD_CA =
             Setting.of(
                     "cluster.etcd.ca",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
-                    "The PEM file with the authorities that sign etcd's certificate. Set: TLS is"
-                            + " spoken.");
+                    "The PEM file with the CA certificates that verify etcd. Setting it enables"
+                            + " TLS.");
     static final Setting<Optional<Path>> ETCD_CERTIFICATE =
             Setting.of(
                     "cluster.etcd.certificate",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
-                    "The PEM file with the certificate that is shown to etcd.");
+                    "The PEM file with the client certificate for etcd.");
     static final Setting<Optional<Path>> ETCD_KEY =
             Setting.of(
                     "cluster.etcd.private-key",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<Duration> LEASE_TTL =
             Setting.of(
                     "cluster.etcd.lease-ttl",
-                    Quantities.span(Duration.ofSeconds(2), Duration.ofMinutes(5)),
+                    NumericTypes.duration(Duration.ofSeconds(2), Duration.ofMinutes(5)),
                     "3s",
-                    "After which a node that is silent counts as lost; whole seconds.");
+                    "How long a node may be out of contact with etcd before it counts as lost, in"
+                            + " whole seconds.");
     static final Setting<String> LINK_HOST =
             Setting.of(
                     "cluster.link.host",
-                    Kinds.host(),
+                    ValueTypes.host(),
                     "127.0.0.1",
-                    "The address that other nodes connect to. Not loopback: set the certificates"
-                            + " below, or see to a network that only nodes are in.");
+                    "The address that other nodes connect to. Beyond loopback, set the certificates"
+                            + " below or use a network that only the nodes can reach.");
     static final Setting<Integer> LINK_PORT =
             Setting.of(
                     "cluster.link.port",
-                    Quantities.port(),
+                    NumericTypes.port(),
                     "7883",
-                    "The port that other nodes connect to. 0: any.");
+                    "The port that other nodes connect to; 0 picks a free one.");
     static final Setting<String> ADVERTISE =
             Setting.of(
                     "cluster.link.advertise",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "Where other nodes reach this one, as `host` or `host:port`, if that is not"
                             + " where it listens. A wildcard such as `0.0.0.0` is replaced by the"
@@ -191,83 +195,85 @@ public record ClusterSettings(
     static final Setting<Optional<Path>> LINK_CA =
             Setting.of(
                     "cluster.link.ca",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
-                    "The PEM file with the authorities that sign the certificates of nodes. Set:"
-                            + " nodes prove to each other who they are.");
+                    "The PEM file with the CA certificates that verify nodes. Setting it enables"
+                            + " mutual TLS.");
     static final Setting<Optional<Path>> LINK_CERTIFICATE =
             Setting.of(
                     "cluster.link.certificate",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The PEM file with this node's certificate; it names the host that others"
                             + " connect to.");
     static final Setting<Optional<Path>> LINK_KEY =
             Setting.of(
                     "cluster.link.private-key",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<Long> LINK_QUEUE =
             Setting.of(
                     "cluster.link.queue",
-                    Quantities.size(Quantities.MIB, 4 * Quantities.GIB),
+                    NumericTypes.size(NumericTypes.MIB, 4 * NumericTypes.GIB),
                     "16MiB",
-                    "The most bytes that wait for one peer.");
+                    "The maximum size of the send queue for one peer.");
     static final Setting<Duration> ANSWER_TIMEOUT =
-            wait(
+            timeout(
                     "cluster.answer-timeout",
                     "2s",
-                    "After which a message that another node was asked to take is in doubt: QoS 1"
-                            + " goes to the next member and may come twice.");
+                    "How long another node may take to confirm a forwarded message. A QoS 1 message"
+                            + " then goes to the next member, and may be duplicated.");
     static final Setting<Duration> ACK_WAIT =
-            wait(
+            timeout(
                     "cluster.ack-wait",
                     "1s",
-                    "How long the acknowledgement of a publish waits for other nodes at most; then"
-                            + " this node answers for the message.");
+                    "How long the acknowledgement of a publish waits for other nodes. After that,"
+                            + " this node remains responsible for the message.");
     static final Setting<Duration> PEER_WAIT =
-            wait(
+            timeout(
                     "cluster.peer-wait",
                     "30s",
-                    "How long messages for plain subscribers of a node that cannot be reached are"
-                            + " held, and how long a group keeps its backlog for a lost node's"
-                            + " members after their sessions have ended.");
+                    "How long messages are queued for the plain subscribers of an unreachable node,"
+                        + " and how long a group keeps its backlog for a lost node's members after"
+                        + " their sessions have ended.");
     static final Setting<Duration> AGREEMENT_WAIT =
-            wait(
+            timeout(
                     "cluster.agreement-wait",
                     "2s",
-                    "How long SUBACK waits until other nodes can know of the subscription.");
+                    "How long SUBACK waits for the subscription to become visible to other nodes.");
     static final Setting<Duration> TAKEOVER_WAIT =
-            wait(
+            timeout(
                     "cluster.takeover-wait",
                     "1500ms",
-                    "How long CONNECT waits for a session whose node gives no sign of life.");
+                    "How long CONNECT waits for a session whose node does not respond.");
 
     static final Setting<Integer> REPLICAS =
             Setting.of(
                     "cluster.replicas",
-                    Quantities.whole(1, 7),
+                    NumericTypes.integer(1, 7),
                     "1",
-                    "How many nodes keep each stream partition and each node's sessions and"
-                            + " backlogs. 3 survives the loss of one node; see replication.md.");
+                    "How many nodes [keep a copy](../operations/replication.md) of each stream"
+                        + " partition and of each node's sessions and backlogs. 3 survives the loss"
+                        + " of one node.");
     static final Setting<Integer> REPLICATION_PORT =
             Setting.of(
                     "cluster.replication.port",
-                    Quantities.port(),
+                    NumericTypes.port(),
                     "0",
-                    "The port for replication, on the link's host and with its TLS. 0: any.");
+                    "The port for replication, on the link's host and with its TLS; 0 picks a free"
+                            + " one.");
     static final Setting<String> REPLICATION_ADVERTISE =
             Setting.of(
                     "cluster.replication.advertise",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "Where other nodes reach that port, as `host` or `host:port`, if not at the"
                             + " link's advertised host.");
     static final Setting<Integer> SLOTS =
             Setting.of(
                     "cluster.replication.slots",
-                    Quantities.whole(1, 256),
+                    NumericTypes.integer(1, 256),
                     "6",
                     "How many Raft groups share the partitions of all streams, and so how many"
                             + " nodes can lead partitions. Fixed when the cluster gets its first"
@@ -275,29 +281,29 @@ public record ClusterSettings(
     static final Setting<Duration> REBUILD_DELAY =
             Setting.of(
                     "cluster.replication.rebuild-delay",
-                    Quantities.span(Duration.ofSeconds(1), Duration.ofDays(7)),
+                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     "5m",
                     "How long a node may be down before its replicas are rebuilt on other nodes.");
 
     static final Setting<Duration> ADOPTION_DELAY =
             Setting.of(
                     "cluster.adoption.delay",
-                    Quantities.span(Duration.ofMillis(1), Duration.ofHours(1)),
+                    NumericTypes.duration(Duration.ofMillis(1), Duration.ofHours(1)),
                     "1s",
                     "How long a replicated node may be without its lease before another adopts its"
                             + " sessions.");
     static final Setting<Integer> ADOPTION_PORT =
             Setting.of(
                     "cluster.adoption.port",
-                    Quantities.port(),
+                    NumericTypes.port(),
                     "0",
-                    "The link port of a node while it is adopted here; a second one takes the next"
-                            + " port. 0: any.");
+                    "The link port of a node while it is adopted here; a second node takes the next"
+                            + " port. 0 picks a free one.");
 
     static final Section SECTION =
             new Section(
                     "Cluster",
-                    "Nodes that share their groups; see cluster.md.",
+                    "See [Cluster](../operations/cluster.md).",
                     List.of(
                             ENABLED,
                             NODE_NAME,
@@ -329,10 +335,10 @@ public record ClusterSettings(
                             ADOPTION_DELAY,
                             ADOPTION_PORT));
 
-    private static Setting<Duration> wait(String key, String defaultText, String doc) {
+    private static Setting<Duration> timeout(String key, String defaultText, String doc) {
         return Setting.of(
                 key,
-                Quantities.span(Duration.ofMillis(10), Duration.ofMinutes(10)),
+                NumericTypes.duration(Duration.ofMillis(10), Duration.ofMinutes(10)),
                 defaultText,
                 doc);
     }
@@ -396,7 +402,8 @@ public record ClusterSettings(
                                 && Integer.parseInt(address.group(2)) > 0xffff))) {
             throw values.conflict(
                     REPLICATION_ADVERTISE,
-                    Kinds.quoted(advertised) + " is not host, host:port or [IPv6 address]:port");
+                    ValueTypes.quoted(advertised)
+                            + " is not host, host:port or [IPv6 address]:port");
         }
         if (settings.link().port() != 0
                 && settings.replication().port() == settings.link().port()) {
@@ -412,9 +419,9 @@ public record ClusterSettings(
 
     private static void checkTls(ClusterSettings settings, Values values)
             throws ConfigurationException {
-        together(values, ETCD_CERTIFICATE, ETCD_KEY);
-        together(values, LINK_CERTIFICATE, LINK_KEY);
-        together(values, LINK_CA, LINK_CERTIFICATE);
+        requireBoth(values, ETCD_CERTIFICATE, ETCD_KEY);
+        requireBoth(values, LINK_CERTIFICATE, LINK_KEY);
+        requireBoth(values, LINK_CA, LINK_CERTIFICATE);
         Link link = settings.link();
         if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
             values.warn(
@@ -426,13 +433,13 @@ public record ClusterSettings(
         }
     }
 
-    private static void together(
+    private static void requireBoth(
             Values values, Setting<Optional<Path>> one, Setting<Optional<Path>> other)
             throws ConfigurationException {
         if (values.get(one).isPresent() != values.get(other).isPresent()) {
             throw values.conflict(
                     values.get(one).isPresent() ? one : other,
-                    one.key() + " and " + other.key() + " go together");
+                    one.key() + " and " + other.key() + " must be set together");
         }
     }
 

@@ -35,27 +35,27 @@ final class ColdLocationOptions {
     static final Setting<String> BUCKET =
             Setting.of(
                     "storage.cold.s3.bucket",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "Enables the cold tier in this existing bucket: `NAME`, `NAME/PREFIX` or"
                             + " `s3://NAME/PREFIX`.");
     static final Setting<String> ENDPOINT =
             Setting.of(
                     "storage.cold.s3.endpoint",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "The URL of an S3-compatible server, which gets path-style requests. Not set:"
                             + " Amazon S3.");
     static final Setting<String> REGION =
             Setting.of(
                     "storage.cold.s3.region",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "us-east-1",
                     "The region of the bucket.");
     static final Setting<CredentialSource> CREDENTIALS =
             Setting.of(
                     "storage.cold.s3.credentials",
-                    Kinds.choice(CredentialSource.class),
+                    ValueTypes.choice(CredentialSource.class),
                     "static",
                     "`static`: the two keys below. `default_chain`: the AWS SDK looks in its"
                         + " environment variables, its profile files and the container or instance"
@@ -63,13 +63,13 @@ final class ColdLocationOptions {
     static final Setting<String> ACCESS_KEY =
             Setting.of(
                     "storage.cold.s3.access-key",
-                    Kinds.secret(),
+                    ValueTypes.secret(),
                     "",
                     "The access key ID. Never shown.");
     static final Setting<String> SECRET_KEY =
             Setting.of(
                     "storage.cold.s3.secret-key",
-                    Kinds.secret(),
+                    ValueTypes.secret(),
                     "",
                     "The secret access key. Never shown. Prefer the environment to the command"
                             + " line.");
@@ -115,7 +115,7 @@ final class ColdLocationOptions {
         String region = token(values, REGION).toLowerCase(Locale.ROOT);
         if (!region.matches("[a-z0-9][a-z0-9-]{0,62}")) {
             throw values.conflict(
-                    REGION, Kinds.quoted(region) + " is not a region such as us-east-1");
+                    REGION, ValueTypes.quoted(region) + " is not a region such as us-east-1");
         }
         return new ColdLocation.S3(
                 bucket.group(1),
@@ -183,20 +183,20 @@ final class ColdLocationOptions {
         return Tokens.unquote(values.get(setting));
     }
 
-    private record OptionalDirectory() implements Kind<Optional<Path>> {
+    private record OptionalDirectory() implements ValueType<Optional<Path>> {
         @Override
-        public Optional<Path> parse(String text, Path base) throws BadValue {
+        public Optional<Path> parse(String text, Path base) throws InvalidValue {
             if (text.contains("://")) {
-                throw new BadValue("is a URL; a bucket belongs in " + BUCKET.key());
+                throw new InvalidValue("is a URL; a bucket belongs in " + BUCKET.key());
             }
             return text.isBlank()
                     ? Optional.empty()
-                    : Optional.of(Kinds.directory().parse(text, base));
+                    : Optional.of(ValueTypes.directory().parse(text, base));
         }
 
         @Override
         public String allowed() {
-            return Kinds.directory().allowed();
+            return ValueTypes.directory().allowed();
         }
 
         @Override

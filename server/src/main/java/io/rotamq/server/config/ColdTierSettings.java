@@ -1,8 +1,8 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Quantities.GIB;
-import static io.rotamq.server.config.Quantities.KIB;
-import static io.rotamq.server.config.Quantities.MIB;
+import static io.rotamq.server.config.NumericTypes.GIB;
+import static io.rotamq.server.config.NumericTypes.KIB;
+import static io.rotamq.server.config.NumericTypes.MIB;
 
 import io.rotamq.server.text.Tokens;
 import java.time.Duration;
@@ -33,41 +33,41 @@ public record ColdTierSettings(
     static final Setting<String> STREAMS =
             Setting.of(
                     "storage.cold.streams",
-                    Kinds.commaSeparated(),
+                    ValueTypes.commaSeparated(),
                     "*",
                     "The streams to offload, separated by commas; `*` stands for any characters."
                         + " Empty: offload nothing, but still read and delete existing segments.");
     static final Setting<Long> SEGMENT_SIZE =
             Setting.of(
                     "storage.cold.segment-size",
-                    Quantities.size(KIB, 256 * MIB),
+                    NumericTypes.size(KIB, 256 * MIB),
                     "16MiB",
                     "The size of an object. An upload needs twice as much heap.");
     static final Setting<Long> LOCAL_SIZE =
             Setting.of(
                     "storage.cold.local-size",
-                    Quantities.size(0, 16_384 * GIB),
+                    NumericTypes.size(0, 16_384 * GIB),
                     "256MiB",
                     "How much of each partition stays local. Full segments beyond it are"
                             + " offloaded.");
     static final Setting<Duration> LOCAL_AGE =
             Setting.of(
                     "storage.cold.local-age",
-                    Quantities.span(Duration.ofSeconds(1), TEN_YEARS),
+                    NumericTypes.duration(Duration.ofSeconds(1), TEN_YEARS),
                     "1d",
                     "When a partition's oldest local message is this old, a segment is offloaded,"
                             + " full or not.");
     static final Setting<Duration> DELETE_DELAY =
             Setting.of(
                     "storage.cold.delete-delay",
-                    Quantities.span(Duration.ZERO, TEN_YEARS),
+                    NumericTypes.duration(Duration.ZERO, TEN_YEARS),
                     "0s",
                     "How long an object is kept after retention or the deletion of its stream."
                             + " Backups up to this age stay complete.");
     static final Setting<Long> CACHE =
             Setting.of(
                     "storage.cold.cache",
-                    Quantities.size(MIB, 64 * GIB),
+                    NumericTypes.size(MIB, 64 * GIB),
                     "32MiB",
                     "Heap for downloaded blocks. Allow 1MiB for each partition that a subscription"
                             + " replays at the same time.");

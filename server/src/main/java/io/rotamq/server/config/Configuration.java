@@ -2,7 +2,7 @@ package io.rotamq.server.config;
 
 import java.nio.file.Path;
 
-/** Everything that an operator can set, read, checked and immutable. */
+/** The values of all settings, validated and immutable. */
 public record Configuration(
         NodeSettings node,
         StoreSettings storage,
@@ -20,7 +20,7 @@ public record Configuration(
         SecuritySettings security,
         LogSettings log) {
 
-    /** Where the store is: a directory of its own, for {@code node.data} may be a mount point. */
+    /** The store has its own subdirectory, because {@code node.data} may be a mount point. */
     public Path storeDirectory() {
         return node.data().resolve("store");
     }

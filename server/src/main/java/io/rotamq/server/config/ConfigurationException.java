@@ -3,9 +3,8 @@ package io.rotamq.server.config;
 import io.rotamq.server.text.Tokens;
 
 /**
- * The configuration cannot be used. The message is the one line that an operator is shown: where
- * (file and line, variable or argument), which key, which value, and what is allowed. It carries no
- * stack trace, because the fault lies in the operator's file and not in the program.
+ * An invalid configuration. The message is one line for the operator, with the origin, the key, the
+ * value and what is allowed. It has no stack trace, because the error is in the input.
  */
 public final class ConfigurationException extends Exception {
     private static final long serialVersionUID = 1L;

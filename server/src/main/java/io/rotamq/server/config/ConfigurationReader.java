@@ -5,20 +5,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the configuration from all the places that can set something: the file, then the
- * environment, then the command line, of which the later ones win.
- */
+/** Reads the configuration from the file, the environment and the command line. Later ones win. */
 public final class ConfigurationReader {
     private ConfigurationReader() {}
 
     /**
-     * Reads and checks.
+     * Reads and validates the configuration.
      *
-     * @param file the configuration file; null: none
-     * @param environment the variables of the process
-     * @param commandLine what options assigned
-     * @throws ConfigurationException for the first thing that is wrong
+     * @param file the configuration file; null for none
+     * @throws ConfigurationException for the first error
      */
     public static LoadedConfiguration read(
             @Nullable Path file, Map<String, String> environment, List<Assignment> commandLine)
@@ -28,7 +23,7 @@ public final class ConfigurationReader {
 
     static LoadedConfiguration loaded(Values values) throws ConfigurationException {
         Configuration configuration = Configuration.of(values);
-        Consistency.check(configuration, values);
+        ConsistencyCheck.check(configuration, values);
         Lint.check(configuration, values);
         List<LoadedConfiguration.Line> lines =
                 Settings.ALL.stream().map(setting -> line(setting, values)).toList();
@@ -38,7 +33,7 @@ public final class ConfigurationReader {
     private static <T> LoadedConfiguration.Line line(Setting<T> setting, Values values) {
         return new LoadedConfiguration.Line(
                 setting.key(),
-                setting.kind().yaml(values.get(setting)),
+                setting.type().yaml(values.get(setting)),
                 values.origin(setting).describe(),
                 values.isSet(setting));
     }

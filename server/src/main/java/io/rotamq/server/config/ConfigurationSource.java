@@ -10,15 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file, environment and command line of one process, of which the later ones win. It remembers
- * the values at startup, because most settings keep them across a reload. Immutable.
+ * The file, environment and command line of one process; later ones win. It remembers the values at
+ * startup, because most settings keep them across a reload. Immutable.
  */
 public final class ConfigurationSource {
     private static final Set<Setting<?>> RELOADABLE = reloadable();
 
     private final @Nullable Path file;
-    private final Map<Setting<?>, Raw> overrides = new HashMap<>();
-    private final Map<Setting<?>, Raw> atStartup = new HashMap<>();
+    private final Map<Setting<?>, RawValue> overrides = new HashMap<>();
+    private final Map<Setting<?>, RawValue> atStartup = new HashMap<>();
 
     /**
      * Reads all three.
@@ -30,10 +30,10 @@ public final class ConfigurationSource {
             @Nullable Path file, Map<String, String> environment, List<Assignment> commandLine)
             throws ConfigurationException {
         if (file != null) {
-            atStartup.putAll(YamlFile.read(file, Settings.CATALOGUE));
+            atStartup.putAll(YamlFile.read(file, Settings.SCHEMA));
         }
-        overrides.putAll(EnvironmentVariables.read(environment, Settings.CATALOGUE));
-        overrides.putAll(Assignment.read(commandLine, Settings.CATALOGUE));
+        overrides.putAll(EnvironmentVariables.read(environment, Settings.SCHEMA));
+        overrides.putAll(Assignment.read(commandLine, Settings.SCHEMA));
         atStartup.putAll(overrides);
         // A pipe would be empty the second time, which would remove the users and the ACL.
         this.file = file != null && Files.isRegularFile(file) ? file : null;
@@ -53,12 +53,12 @@ public final class ConfigurationSource {
         if (file == null) {
             return load();
         }
-        Map<Setting<?>, Raw> assigned = new HashMap<>(YamlFile.read(file, Settings.CATALOGUE));
+        Map<Setting<?>, RawValue> assigned = new HashMap<>(YamlFile.read(file, Settings.SCHEMA));
         assigned.putAll(overrides);
         Values requested = Values.of(assigned);
         ConfigurationReader.loaded(requested); // a file that would fail the next start fails now
         assigned.keySet().retainAll(RELOADABLE);
-        Map<Setting<?>, Raw> fixed = new HashMap<>(atStartup);
+        Map<Setting<?>, RawValue> fixed = new HashMap<>(atStartup);
         fixed.keySet().removeAll(RELOADABLE);
         Values effective = Values.of(fixed).with(assigned);
         for (Setting<?> setting : Settings.ALL) {
@@ -70,7 +70,7 @@ public final class ConfigurationSource {
             return ConfigurationReader.loaded(effective);
         } catch (ConfigurationException e) {
             throw new ConfigurationException(
-                    "the file conflicts with a setting that holds until the next restart: "
+                    "the file conflicts with a setting that is fixed until the next restart: "
                             + e.getMessage());
         }
     }
@@ -79,10 +79,10 @@ public final class ConfigurationSource {
         if (!before.isSet(setting) && !after.isSet(setting)) {
             return false;
         }
-        Kind<T> kind = setting.kind();
-        return kind.secret()
+        ValueType<T> type = setting.type();
+        return type.secret()
                 ? !before.get(setting).equals(after.get(setting))
-                : !kind.show(before.get(setting)).equals(kind.show(after.get(setting)));
+                : !type.show(before.get(setting)).equals(type.show(after.get(setting)));
     }
 
     private static Set<Setting<?>> reloadable() {

@@ -8,15 +8,14 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Settings from the environment: {@code ROTAMQ_MQTT_PORT} sets {@code mqtt.port}. A variable with
- * our prefix that sets nothing is an error, because a misspelt one would be ignored in silence;
- * those that the launcher uses are not, nor those that Kubernetes gives every container when a
- * Service's name begins with {@code rotamq}.
+ * Settings from the environment: {@code ROTAMQ_MQTT_PORT} sets {@code mqtt.port}. An unknown
+ * variable with the prefix is an error, so that a misspelling is noticed. Exempt are those of the
+ * launcher, and those that Kubernetes sets for a Service whose name begins with {@code rotamq}.
  */
 final class EnvironmentVariables {
     static final String PREFIX = "ROTAMQ_";
 
-    private static final List<String> OF_THE_LAUNCHER =
+    private static final List<String> LAUNCHER_VARIABLES =
             List.of("ROTAMQ_HOME", "ROTAMQ_JAVA_HOME", "ROTAMQ_JAVA_OPTS");
 
     /**
@@ -34,12 +33,12 @@ final class EnvironmentVariables {
         return PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    static Map<Setting<?>, Raw> read(Map<String, String> environment, Catalogue catalogue)
+    static Map<Setting<?>, RawValue> read(Map<String, String> environment, Schema schema)
             throws ConfigurationException {
         Map<String, Setting<?>> byVariable = new LinkedHashMap<>();
-        catalogue.settings().forEach((key, setting) -> byVariable.put(name(key), setting));
-        catalogue.aliases().forEach((key, setting) -> byVariable.put(name(key), setting));
-        Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
+        schema.settings().forEach((key, setting) -> byVariable.put(name(key), setting));
+        schema.aliases().forEach((key, setting) -> byVariable.put(name(key), setting));
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : new TreeMap<>(environment).entrySet()) {
             String variable = each.getKey();
             if (isIgnored(variable, each.getValue())) {
@@ -51,16 +50,17 @@ final class EnvironmentVariables {
                 throw new ConfigurationException(
                         origin.describe()
                                 + ": unknown setting"
-                                + NearMiss.suggestion(variable, byVariable.keySet()));
+                                + Suggestions.suggestion(variable, byVariable.keySet()));
             }
-            new Raw.Scalar(setting.key(), each.getValue(), origin).assignOnce(setting, assigned);
+            new RawValue.Scalar(setting.key(), each.getValue(), origin)
+                    .assignOnce(setting, assigned);
         }
         return assigned;
     }
 
     private static boolean isIgnored(String variable, String value) {
         return !variable.startsWith(PREFIX)
-                || OF_THE_LAUNCHER.contains(variable)
+                || LAUNCHER_VARIABLES.contains(variable)
                 || variable.equals("ROTAMQ_TOKEN") // read by the commands
                 || SERVICE_LINK.matcher(variable + "=" + value).lookingAt();
     }

@@ -1,8 +1,8 @@
 package io.rotamq.server.config;
 
 /**
- * A pattern over names in which {@code *} stands for any characters, also none; everything else
- * stands for itself. Matching takes no more than length of name times length of pattern.
+ * A name pattern in which {@code *} matches zero or more characters and all else is literal.
+ * Matching is O(name length × pattern length).
  */
 public record Glob(String pattern) {
 
@@ -13,7 +13,7 @@ public record Glob(String pattern) {
         int p = 0;
         int n = 0;
         int star = -1; // the last * seen
-        int resume = 0; // where in the name it gave up the last time
+        int resume = 0; // the position in the name to backtrack to
         while (n < name.length()) {
             if (p < pattern.length() && pattern.charAt(p) == '*') {
                 star = p++;

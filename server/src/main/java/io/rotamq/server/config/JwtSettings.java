@@ -29,39 +29,40 @@ public record JwtSettings(
     private static final Setting<String> SECRET =
             Setting.of(
                     "security.jwt.secret",
-                    Kinds.secret(),
+                    ValueTypes.secret(),
                     "",
                     "Enables [JWT login](../operations/access.md#jwt) with this HMAC key of at"
                             + " least 32 bytes. Never shown.");
     static final Setting<Optional<Path>> JWKS_FILE =
             Setting.of(
                     "security.jwt.jwks-file",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "Enables JWT login with the keys of this JSON Web Key Set. Changes apply within"
                             + " two seconds.");
     private static final Setting<String> ISSUER =
             Setting.of(
                     "security.jwt.issuer",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "The `iss` that tokens must have. Empty: any.");
     private static final Setting<String> AUDIENCE =
             Setting.of(
                     "security.jwt.audience",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
-                    "What the `aud` of a token must include. Empty: tokens must have no `aud`.");
+                    "The value that a token's `aud` must include. Empty: tokens must have no"
+                            + " `aud`.");
     private static final Setting<String> USERNAME_CLAIM =
             Setting.of(
                     "security.jwt.username-claim",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "sub",
                     "The claim that gives the user name for the ACL and the log.");
     private static final Setting<Duration> CLOCK_SKEW =
             Setting.of(
                     "security.jwt.clock-skew",
-                    Quantities.span(Duration.ZERO, Duration.ofMinutes(10)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofMinutes(10)),
                     "10s",
                     "How long before its `nbf` and after its `exp` a token is valid.");
 

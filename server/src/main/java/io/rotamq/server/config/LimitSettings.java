@@ -1,24 +1,22 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Quantities.GIB;
-import static io.rotamq.server.config.Quantities.KIB;
-import static io.rotamq.server.config.Quantities.MIB;
+import static io.rotamq.server.config.NumericTypes.GIB;
+import static io.rotamq.server.config.NumericTypes.KIB;
+import static io.rotamq.server.config.NumericTypes.MIB;
 
 import java.time.Duration;
 import java.util.List;
 
 /**
- * Bounds that keep one client, or all of them together, from exhausting the broker.
+ * Limits that keep clients from exhausting the broker. Sizes are in bytes.
  *
- * @param maxConnections of all listeners together
- * @param connectTimeout from accepting a connection to its complete CONNECT
- * @param maxPacketSize of any packet, in bytes
- * @param maxConnectSize of a CONNECT, in bytes: it comes from somebody not yet known
- * @param maxSubscriptionsPerSession shared ones included
- * @param maxClientIdLength in bytes
- * @param memory bytes of messages held in all queues, backlogs and windows together
- * @param outboundBuffer bytes waiting to be written to one connection, above which it gets no more
- * @param mailbox messages waiting for one shard
+ * @param maxConnections on all listeners together
+ * @param connectTimeout from accepting a connection to the end of its CONNECT
+ * @param maxConnectSize a separate limit, because the sender is not yet authenticated
+ * @param maxSubscriptionsPerSession including shared ones
+ * @param memory for the messages in all queues, backlogs and windows
+ * @param outboundBuffer unsent output per connection, above which deliveries pause
+ * @param mailbox the number of messages queued for one shard
  */
 public record LimitSettings(
         int maxConnections,
@@ -37,64 +35,64 @@ public record LimitSettings(
     static final Setting<Integer> MAX_CONNECTIONS =
             Setting.of(
                     "limits.max-connections",
-                    Quantities.whole(1, 10_000_000),
+                    NumericTypes.integer(1, 10_000_000),
                     "100000",
-                    "Connections on all listeners together; further ones are closed at once.");
+                    "The maximum number of connections on all listeners together; further ones are"
+                            + " closed at once.");
     static final Setting<Duration> CONNECT_TIMEOUT =
             Setting.of(
                     "limits.connect-timeout",
-                    Quantities.span(Duration.ofMillis(100), Duration.ofMinutes(5)),
+                    NumericTypes.duration(Duration.ofMillis(100), Duration.ofMinutes(5)),
                     "10s",
                     "How long a new connection may take to send its whole CONNECT.");
     static final Setting<Long> MAX_PACKET_SIZE =
             Setting.of(
                     "limits.max-packet-size",
-                    Quantities.size(KIB, LARGEST_PACKET),
+                    NumericTypes.size(KIB, LARGEST_PACKET),
                     "1MiB",
-                    "The largest packet that is accepted. MQTT 5 clients are told.");
+                    "The largest accepted packet. MQTT 5 clients get it in CONNACK.");
     static final Setting<Long> MAX_CONNECT_SIZE =
             Setting.of(
                     "limits.max-connect-size",
-                    Quantities.size(256, LARGEST_PACKET),
+                    NumericTypes.size(256, LARGEST_PACKET),
                     "256KiB",
-                    "The largest CONNECT, its will included, and never more than"
-                            + " `limits.max-packet-size`.");
+                    "The largest CONNECT, including its will. Capped at `limits.max-packet-size`.");
     static final Setting<Integer> MAX_SUBSCRIPTIONS_PER_SESSION =
             Setting.of(
                     "limits.max-subscriptions-per-session",
-                    Quantities.whole(1, 1_000_000),
+                    NumericTypes.integer(1, 1_000_000),
                     "10000",
-                    "The most subscriptions of one session, shared ones included; further ones are"
-                            + " refused (0x97). Filters of more than 256 bytes may have 2 MiB"
-                            + " together.");
+                    "The maximum number of subscriptions per session, including shared ones;"
+                            + " further ones are refused (0x97). Filters longer than 256 bytes may"
+                            + " total 2 MiB.");
     static final Setting<Integer> MAX_CLIENT_ID_LENGTH =
             Setting.of(
                     "limits.max-client-id-length",
-                    Quantities.whole(23, 65_535),
+                    NumericTypes.integer(23, 65_535),
                     "65535",
                     "The longest client identifier in bytes; longer ones are refused (0x85). The"
-                            + " standard wants at least 23.");
+                            + " standard requires at least 23.");
     static final Setting<Long> MEMORY =
             Setting.of(
                     "limits.memory",
-                    Quantities.sizeOrShareOfHeap(MIB, 1024 * GIB),
+                    NumericTypes.sizeOrShareOfHeap(MIB, 1024 * GIB),
                     "40%",
-                    "Messages held in all queues, backlogs and windows together. Each group and"
+                    "Memory for the messages in all queues, backlogs and windows. Each group and"
                             + " session gets a [quota](../operations/running.md#memory) of it.");
     static final Setting<Long> OUTBOUND_BUFFER =
             Setting.of(
                     "limits.outbound-buffer",
-                    Quantities.size(4 * KIB, 256 * MIB),
+                    NumericTypes.size(4 * KIB, 256 * MIB),
                     "256KiB",
-                    "Bytes waiting to be written to one connection. A client that reads too slowly"
-                            + " gets no more above it until it has caught up.");
+                    "Unsent bytes per connection. Above it, deliveries to a slow reader pause until"
+                            + " it catches up.");
     static final Setting<Integer> MAILBOX =
             Setting.of(
                     "limits.mailbox",
-                    Quantities.whole(1024, 16_777_216),
+                    NumericTypes.integer(1024, 16_777_216),
                     "65536",
-                    "Messages on their way to one shard from the others; publishers wait while it"
-                            + " is full.");
+                    "The maximum number of messages queued for one shard by the others. Publishers"
+                            + " wait while it is full.");
 
     static final Section SECTION =
             new Section(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Warns of values that are valid but probably mean something else than their author intended. */
+/** Warns of values that are valid but probably unintended. */
 final class Lint {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\w+[:}]|^\\$[A-Z_]+(/|$)");
 
@@ -20,6 +20,7 @@ final class Lint {
 
     static void check(Configuration configuration, Values values) throws ConfigurationException {
         Lint lint = new Lint(values);
+        lint.acl(configuration.security());
         for (Setting<?> setting : Settings.ALL) {
             lint.literalText(setting);
         }
@@ -28,7 +29,7 @@ final class Lint {
         lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
     }
 
-    /** What a shell would have expanded in this path, if anything. */
+    /** The warning for a path that a shell would have expanded. */
     static Optional<String> unexpanded(String path) {
         if (path.startsWith("~")) {
             return Optional.of("~ is not expanded to a home directory");
@@ -36,6 +37,15 @@ final class Lint {
         return VARIABLE.matcher(path).find()
                 ? Optional.of("environment variables are not expanded")
                 : Optional.empty();
+    }
+
+    private void acl(SecuritySettings security) {
+        AclWarnings warnings = new AclWarnings(security.acl());
+        List<RawValue.Entry> entries = values.get(SecuritySettings.ACL);
+        for (int i = 0; i < entries.size(); i++) {
+            RawValue.Entry entry = entries.get(i);
+            warnings.of(i).ifPresent(warning -> values.warn(entry, warning));
+        }
     }
 
     /** The messages do not repeat text values, which may be secrets. */
@@ -92,17 +102,18 @@ final class Lint {
     private void notUnlimited(Setting<?> limit, String effect) {
         values.warn(
                 limit,
-                "0 does not mean unlimited: " + effect + "; allowed: " + limit.kind().allowed());
+                "0 does not mean unlimited: " + effect + "; allowed: " + limit.type().allowed());
     }
 
     private void rules() throws ConfigurationException {
-        for (Raw.Entry entry : values.get(SharingSettings.RULES)) {
+        for (RawValue.Entry entry : values.get(SharingSettings.RULES)) {
             Values rule = values.with(entry.assigned());
             RulePatterns.warnings(rule.get(SharingRule.SHARE), rule.get(SharingRule.FILTER))
                     .forEach(warning -> values.warn(entry, warning));
         }
-        for (Setting<List<Raw.Entry>> list : List.of(SharingSettings.RULES, SecuritySettings.ACL)) {
-            for (Raw.Entry entry : values.get(list)) {
+        for (Setting<List<RawValue.Entry>> list :
+                List.of(SharingSettings.RULES, SecuritySettings.ACL)) {
+            for (RawValue.Entry entry : values.get(list)) {
                 Values rule = values.with(entry.assigned());
                 entry.assigned().keySet().forEach(setting -> strayCharacters(rule, setting));
             }

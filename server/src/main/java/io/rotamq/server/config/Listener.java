@@ -3,11 +3,10 @@ package io.rotamq.server.config;
 import java.net.InetAddress;
 
 /**
- * One place to listen.
+ * The address of one listener.
  *
- * @param enabled whether to listen at all
  * @param host the host name or address to bind
- * @param port the port; 0 lets the system pick a free one
+ * @param port 0 lets the system pick a free one
  * @param proxyProtocol whether each connection begins with a PROXY protocol header
  */
 public record Listener(boolean enabled, String host, int port, boolean proxyProtocol) {
@@ -16,8 +15,8 @@ public record Listener(boolean enabled, String host, int port, boolean proxyProt
     }
 
     /**
-     * Whether only this machine can reach it. Names other than {@code localhost} are not looked up:
-     * what they mean can change, and to believe that they are local would open the broker.
+     * Whether only this machine can reach it. Names other than {@code localhost} are not resolved:
+     * their address can change, which would expose the broker.
      */
     public boolean isLoopback() {
         if (host.equalsIgnoreCase("localhost")) {

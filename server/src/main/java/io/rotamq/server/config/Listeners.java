@@ -3,7 +3,7 @@ package io.rotamq.server.config;
 import java.util.List;
 
 /**
- * The places to listen for clients.
+ * The listeners for MQTT clients.
  *
  * @param mqtt MQTT over TCP
  * @param tls MQTT over TLS
@@ -24,14 +24,14 @@ public record Listeners(
         this(mqtt, tls, websocket, wss, websocketPath, true);
     }
 
-    private static final Kind<Boolean> FLAG = Kinds.flag();
+    private static final ValueType<Boolean> FLAG = ValueTypes.flag();
 
     static final Setting<Boolean> MQTT_ENABLED =
             Setting.of("mqtt.enabled", FLAG, "true", "Listen for MQTT over plain TCP.");
     static final Setting<String> MQTT_HOST =
             Setting.of(
                     "mqtt.host",
-                    Kinds.host(),
+                    ValueTypes.host(),
                     "127.0.0.1",
                     "The address to listen on. `0.0.0.0` is every IPv4 address of the machine, `::`"
                             + " every address; read [Security](#security) first.");
@@ -44,28 +44,28 @@ public record Listeners(
     static final Setting<Integer> MQTT_PORT =
             Setting.of(
                     "mqtt.port",
-                    Quantities.port(),
+                    NumericTypes.port(),
                     "1883",
-                    "The port. 0 picks a free one; the ready line tells which.");
+                    "The port. 0 picks a free one, which the broker prints when it is ready.");
 
     static final Setting<Boolean> TLS_ENABLED =
             Setting.of("tls.enabled", FLAG, "false", "Listen for MQTT over TLS.");
     static final Setting<String> TLS_HOST =
-            Setting.like(MQTT_HOST, "tls.host", "The address to listen on.");
+            Setting.withFallback(MQTT_HOST, "tls.host", "The address to listen on.");
     static final Setting<Integer> TLS_PORT =
-            Setting.of("tls.port", Quantities.port(), "8883", "The port; 0 picks a free one.");
+            Setting.of("tls.port", NumericTypes.port(), "8883", "The port; 0 picks a free one.");
 
     static final Setting<Boolean> WEBSOCKET_ENABLED =
             Setting.of("websocket.enabled", FLAG, "true", "Listen for MQTT over WebSocket.");
     static final Setting<String> WEBSOCKET_HOST =
-            Setting.like(MQTT_HOST, "websocket.host", "The address to listen on.");
+            Setting.withFallback(MQTT_HOST, "websocket.host", "The address to listen on.");
     static final Setting<Integer> WEBSOCKET_PORT =
             Setting.of(
-                    "websocket.port", Quantities.port(), "8083", "The port; 0 picks a free one.");
+                    "websocket.port", NumericTypes.port(), "8083", "The port; 0 picks a free one.");
     static final Setting<String> WEBSOCKET_PATH =
             Setting.of(
                     "websocket.path",
-                    Kinds.urlPath(),
+                    ValueTypes.urlPath(),
                     "/mqtt",
                     "The path of the request that opens a WebSocket, with and without TLS.");
 
@@ -76,9 +76,9 @@ public record Listeners(
                     "false",
                     "Listen for MQTT over secure WebSocket, with the certificate of [TLS](#tls).");
     static final Setting<String> WSS_HOST =
-            Setting.like(MQTT_HOST, "wss.host", "The address to listen on.");
+            Setting.withFallback(MQTT_HOST, "wss.host", "The address to listen on.");
     static final Setting<Integer> WSS_PORT =
-            Setting.of("wss.port", Quantities.port(), "8084", "The port; 0 picks a free one.");
+            Setting.of("wss.port", NumericTypes.port(), "8084", "The port; 0 picks a free one.");
 
     private static final Setting<Boolean> MQTT_PROXY = proxyProtocol("mqtt");
     private static final Setting<Boolean> TLS_PROXY = proxyProtocol("tls");
@@ -88,7 +88,7 @@ public record Listeners(
     static final Section SECTION =
             new Section(
                     "Listeners",
-                    "MQTT 3.1, 3.1.1 and 5.0 are understood on each of them.",
+                    "Each listener accepts MQTT 3.1, 3.1.1 and 5.0.",
                     List.of(
                             MQTT_ENABLED,
                             MQTT_HOST,

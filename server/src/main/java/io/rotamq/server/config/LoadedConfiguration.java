@@ -21,15 +21,15 @@ public record LoadedConfiguration(
     }
 
     /**
-     * One setting for people to read; secrets are masked.
+     * One setting as {@code rotamq config show} prints it; secrets are masked.
      *
-     * @param value as it stands in a configuration file
+     * @param value as YAML
      * @param origin {@code default}, {@code rotamq.yaml:12}, a variable or an option
-     * @param set whether somebody set it
+     * @param set whether it was set explicitly
      */
     public record Line(String key, String value, String origin, boolean set) {}
 
-    /** The number of settings that somebody set. */
+    /** The number of settings that were set explicitly. */
     public long settingsSet() {
         return lines.stream().filter(Line::set).count();
     }

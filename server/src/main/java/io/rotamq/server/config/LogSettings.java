@@ -3,14 +3,13 @@ package io.rotamq.server.config;
 import java.util.List;
 
 /**
- * The log, which goes to standard error.
+ * The settings of the log, which goes to standard error.
  *
- * @param level the least important messages that are logged
- * @param format how a message is written
+ * @param level the lowest level that is logged
  */
 public record LogSettings(Level level, Format format) {
 
-    /** From the least to the most important. */
+    /** In ascending severity. */
     public enum Level {
         TRACE,
         DEBUG,
@@ -19,26 +18,26 @@ public record LogSettings(Level level, Format format) {
         ERROR
     }
 
-    /** How a message is written. */
+    /** The format of a log line. */
     public enum Format {
-        /** A line for people. */
+        /** Plain text. */
         TEXT,
-        /** A JSON object on a line, for collectors. */
+        /** One JSON object per line. */
         JSON
     }
 
     static final Setting<Level> LEVEL =
             Setting.of(
                     "log.level",
-                    Kinds.choice(Level.class),
+                    ValueTypes.choice(Level.class),
                     "info",
-                    "The least important messages that are logged.");
+                    "The lowest level that is logged.");
     static final Setting<Format> FORMAT =
             Setting.of(
                     "log.format",
-                    Kinds.choice(Format.class),
+                    ValueTypes.choice(Format.class),
                     "text",
-                    "`text`: a line for people. `json`: a JSON object on a line.");
+                    "`text`: plain lines. `json`: one JSON object per line.");
 
     static final Section SECTION =
             new Section("Log", "The log goes to standard error.", List.of(LEVEL, FORMAT));

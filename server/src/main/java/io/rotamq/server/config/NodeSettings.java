@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * This process.
+ * The settings of this broker process.
  *
  * @param data the directory for persistent state
- * @param shards the number of event loops, each with its part of the sessions; 0: one for two cores
+ * @param shards the number of event loops, each with its part of the sessions; 0: one per two cores
  * @param streams the streams that it creates at startup
  * @param adminAccess how its admin port is protected
  */
@@ -25,16 +25,16 @@ public record NodeSettings(Path data, int shards, StreamSettings streams, AdminA
     static final Setting<Path> DATA =
             Setting.of(
                     "node.data",
-                    Kinds.directory(),
+                    ValueTypes.directory(),
                     "data",
                     "The directory for persistent state. `--data` sets it too.");
     static final Setting<Integer> SHARDS =
             Setting.of(
                     "node.shards",
-                    Quantities.whole(0, 64),
+                    NumericTypes.integer(0, 64),
                     "0",
                     "The number of event loops, each of which owns a part of the sessions. 0: one"
-                            + " for two cores, at least one.");
+                            + " per two cores, at least one.");
 
     static final Section SECTION = new Section("Node", "", List.of(DATA, SHARDS));
 

@@ -2,13 +2,13 @@ package io.rotamq.server.config;
 
 import java.nio.file.Path;
 
-/** Where a value comes from; in the order of precedence, the later ones win. */
+/** Where a value comes from. The variants are in ascending precedence. */
 sealed interface Origin {
 
-    /** What the operator is told: {@code rotamq.yaml:12}, a variable, or an argument. */
+    /** The origin in messages: {@code rotamq.yaml:12}, a variable or an argument. */
     String describe();
 
-    /** The directory from which a relative path in the value counts. */
+    /** The directory against which a relative path in the value is resolved. */
     default Path base() {
         return Path.of("");
     }
@@ -21,7 +21,7 @@ sealed interface Origin {
         }
     }
 
-    /** A line of a configuration file; its relative paths count from the file's directory. */
+    /** A line of a configuration file. Paths are relative to the file's directory. */
     record FileLine(Path file, int line) implements Origin {
         @Override
         public String describe() {
@@ -35,7 +35,7 @@ sealed interface Origin {
         }
     }
 
-    /** What an operator asks of a broker that runs. */
+    /** An admin API request. */
     record Request() implements Origin {
         @Override
         public String describe() {
@@ -43,7 +43,7 @@ sealed interface Origin {
         }
     }
 
-    /** A variable of the environment. */
+    /** An environment variable. */
     record Environment(String variable) implements Origin {
         @Override
         public String describe() {
@@ -51,7 +51,7 @@ sealed interface Origin {
         }
     }
 
-    /** An argument of the command line, as it was typed but without the value of a secret. */
+    /** A command-line argument, without the value of a secret. */
     record CommandLine(String argument) implements Origin {
         @Override
         public String describe() {

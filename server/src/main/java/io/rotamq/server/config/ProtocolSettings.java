@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the broker tells clients about itself in CONNACK, and holds them to.
+ * The MQTT capabilities and limits that the broker announces in CONNACK and enforces.
  *
  * @param maxQos 0 to 2
  * @param receiveMaximum how many QoS 1 and 2 publishes a client may have unacknowledged
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param serverKeepAlive in seconds; 0: the client's own
  * @param maxKeepAlive in seconds; 0: no limit
  * @param responseInformation empty: none is given; {@code %c} stands for the client identifier
- * @param clientIdPattern what a client identifier must match as a whole; null: anything
+ * @param clientIdPattern must match the whole client identifier; null for any
  * @param receiveMaximumOverrun what happens to an MQTT 5 client that exceeds the Receive Maximum
  * @param controlCharacters whether topics and names may contain control characters
  */
@@ -33,7 +33,7 @@ public record ProtocolSettings(
         @Nullable Pattern clientIdPattern,
         ReceiveMaximumOverrun receiveMaximumOverrun,
         ControlCharacters controlCharacters) {
-    private static final int MOST = 65_535;
+    private static final int MAX_UINT16 = 65_535;
 
     /** Values of {@code mqtt.receive-maximum-overrun}. */
     public enum ReceiveMaximumOverrun {
@@ -50,40 +50,39 @@ public record ProtocolSettings(
     static final Setting<Integer> MAX_QOS =
             Setting.of(
                     "mqtt.max-qos",
-                    Quantities.whole(0, 2),
+                    NumericTypes.integer(0, 2),
                     "2",
-                    "The highest QoS of publishes that are accepted. Subscriptions are granted no"
-                            + " more.");
+                    "The highest QoS that is accepted in publishes and granted to subscriptions.");
     static final Setting<Boolean> RETAIN_AVAILABLE =
             Setting.of(
                     "mqtt.retain-available",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "true",
                     "Whether publishes and wills may be retained.");
     static final Setting<Boolean> WILDCARD_SUBSCRIPTION_AVAILABLE =
             Setting.of(
                     "mqtt.wildcard-subscription-available",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "true",
                     "Whether filters may have wildcards.");
     static final Setting<Boolean> SUBSCRIPTION_IDENTIFIERS_AVAILABLE =
             Setting.of(
                     "mqtt.subscription-identifiers-available",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "true",
                     "Whether subscriptions may have identifiers.");
     static final Setting<Integer> RECEIVE_MAXIMUM =
             Setting.of(
                     "mqtt.receive-maximum",
-                    Quantities.whole(1, MOST),
+                    NumericTypes.integer(1, MAX_UINT16),
                     "100",
-                    "How many QoS 1 and 2 publishes of one client may be unacknowledged. A client"
-                        + " that sends more is disconnected (0x93); MQTT 3 clients, which cannot be"
-                        + " told, are left unread.");
+                    "How many QoS 1 and 2 publishes of one client may be unacknowledged. An MQTT 5"
+                        + " client that sends more is disconnected (0x93); reading from an MQTT 3"
+                        + " client pauses.");
     static final Setting<ReceiveMaximumOverrun> RECEIVE_MAXIMUM_OVERRUN =
             Setting.of(
                     "mqtt.receive-maximum-overrun",
-                    Kinds.choice(ReceiveMaximumOverrun.class),
+                    ValueTypes.choice(ReceiveMaximumOverrun.class),
                     "disconnect",
                     "What happens to an MQTT 5 client that ignores `mqtt.receive-maximum`, as"
                             + " MQTT.js does. `disconnect`: 0x93, as the standard says. `slow`: its"
@@ -91,48 +90,47 @@ public record ProtocolSettings(
     static final Setting<Integer> TOPIC_ALIAS_MAXIMUM =
             Setting.of(
                     "mqtt.topic-alias-maximum",
-                    Quantities.whole(0, MOST),
+                    NumericTypes.integer(0, MAX_UINT16),
                     "32",
                     "How many topic aliases a client may define.");
     static final Setting<Integer> TOPIC_ALIAS_MAXIMUM_OUTBOUND =
             Setting.of(
                     "mqtt.topic-alias-maximum-outbound",
-                    Quantities.whole(0, MOST),
+                    NumericTypes.integer(0, MAX_UINT16),
                     "16",
                     "How many topic aliases the broker defines for a client that allows them.");
     static final Setting<Integer> SERVER_KEEP_ALIVE =
             Setting.of(
                     "mqtt.server-keep-alive",
-                    Quantities.seconds(0, MOST),
+                    NumericTypes.seconds(0, MAX_UINT16),
                     "0",
-                    "In seconds: the keep alive of every MQTT 5 client, whatever it asks for. 0:"
-                            + " the client's own.");
+                    "In seconds: overrides the keep alive of every MQTT 5 client. 0: no override.");
     static final Setting<Integer> MAX_KEEP_ALIVE =
             Setting.of(
                     "mqtt.max-keep-alive",
-                    Quantities.seconds(0, MOST),
+                    NumericTypes.seconds(0, MAX_UINT16),
                     "0",
-                    "In seconds: MQTT 5 clients that ask for more, or for none, get this. 0: no"
-                            + " limit.");
+                    "In seconds: the keep alive of MQTT 5 clients that request a longer one, or"
+                            + " none. 0: no limit.");
     static final Setting<String> RESPONSE_INFORMATION =
             Setting.of(
                     "mqtt.response-information",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
-                    "What clients that ask for Response Information are told, usually the beginning"
-                        + " of their response topics. `%c` stands for the client identifier. Empty:"
-                        + " nothing.");
+                    "The Response Information for clients that request it, usually a prefix for"
+                        + " response topics. `%c` stands for the client identifier. Empty: none is"
+                        + " sent.");
     static final Setting<Optional<Pattern>> CLIENT_ID_PATTERN =
             Setting.of(
                     "mqtt.client-id-pattern",
-                    Kinds.regex(),
+                    ValueTypes.regex(),
                     "",
-                    "What the client identifier must match as a whole; others are refused (0x85)."
-                            + " Empty: anything.");
+                    "The pattern that the whole client identifier must match; others are refused"
+                            + " (0x85). Empty: any identifier.");
     static final Setting<ControlCharacters> CONTROL_CHARACTERS =
             Setting.of(
                     "mqtt.control-characters",
-                    Kinds.choice(ControlCharacters.class),
+                    ValueTypes.choice(ControlCharacters.class),
                     "allow",
                     "Whether topics, filters, client identifiers, user names and message properties"
                             + " may contain control characters or Unicode non-characters. Some"

@@ -16,16 +16,16 @@ final class RetryOptions {
     static final Setting<Duration> ACK_TIMEOUT =
             Setting.of(
                     "sharing.ack-timeout",
-                    Quantities.span(Duration.ZERO, Duration.ofDays(1)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
                     "0s",
-                    "How long a member may take over its oldest unacknowledged delivery. After that"
-                            + " it is disconnected (0x97 in MQTT 5), and its messages move as after"
-                            + " any lost connection. 0: no limit.");
+                    "How long a member may take to acknowledge its oldest delivery. It is then"
+                            + " disconnected (0x97 in MQTT 5), and its messages are redispatched as"
+                            + " after any lost connection. 0: no limit.");
 
     static final Setting<Integer> MAX_ATTEMPTS =
             Setting.of(
                     "sharing.max-attempts",
-                    Quantities.whole(0, 1_000_000),
+                    NumericTypes.integer(0, 1_000_000),
                     "0",
                     "Failed attempts after which a QoS 1 delivery is given up and goes to"
                             + " `dead-letter-topic`. 0: no limit.");
@@ -33,7 +33,7 @@ final class RetryOptions {
     static final Setting<Duration> MAX_RETRY_DELAY =
             Setting.of(
                     "sharing.max-retry-delay",
-                    Quantities.span(Duration.ZERO, Duration.ofHours(1)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofHours(1)),
                     "1m",
                     "The longest delay before a message that keeps failing is tried again. The"
                             + " delay starts at a second and doubles. 0: always retry at once.");
@@ -59,30 +59,30 @@ final class RetryOptions {
                 values.get(DEAD_LETTER_TOPIC).orElse(null));
     }
 
-    /** By the keys of a rule and in the words of the file. */
+    /** The policy, with the keys and value syntax of a rule. */
     static Map<String, Object> describe(RetryPolicy policy) {
-        Map<String, Object> words = new LinkedHashMap<>();
-        words.put("ack-timeout", ACK_TIMEOUT.kind().show(Duration.ofMillis(policy.ackTimeout())));
-        words.put("max-attempts", policy.maximumAttempts());
-        words.put(
+        Map<String, Object> options = new LinkedHashMap<>();
+        options.put("ack-timeout", ACK_TIMEOUT.type().show(Duration.ofMillis(policy.ackTimeout())));
+        options.put("max-attempts", policy.maximumAttempts());
+        options.put(
                 "max-retry-delay",
-                MAX_RETRY_DELAY.kind().show(Duration.ofMillis(policy.maximumDelay())));
-        words.put("dead-letter-topic", Objects.toString(policy.deadLetterTopic(), ""));
-        return words;
+                MAX_RETRY_DELAY.type().show(Duration.ofMillis(policy.maximumDelay())));
+        options.put("dead-letter-topic", Objects.toString(policy.deadLetterTopic(), ""));
+        return options;
     }
 
-    private record DeadLetterTopic() implements Kind<Optional<TopicName>> {
+    private record DeadLetterTopic() implements ValueType<Optional<TopicName>> {
         private static final Set<String> RESERVED = Set.of("$SYS", "$share", "$queue");
 
         @Override
-        public Optional<TopicName> parse(String text, Path base) throws BadValue {
+        public Optional<TopicName> parse(String text, Path base) throws InvalidValue {
             if (RESERVED.contains(text.split("/", 2)[0])) {
-                throw new BadValue(Kinds.quoted(text) + " is reserved for the broker");
+                throw new InvalidValue(ValueTypes.quoted(text) + " is reserved for the broker");
             }
             try {
                 return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
             } catch (IllegalArgumentException e) {
-                throw new BadValue(Kinds.quoted(text) + " is not a topic name");
+                throw new InvalidValue(ValueTypes.quoted(text) + " is not a topic name");
             }
         }
 

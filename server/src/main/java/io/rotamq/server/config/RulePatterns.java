@@ -1,6 +1,6 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Kinds.quoted;
+import static io.rotamq.server.config.ValueTypes.quoted;
 
 import java.util.ArrayList;
 import java.util.List;

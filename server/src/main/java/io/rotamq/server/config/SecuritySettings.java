@@ -8,13 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may connect, and who may publish and subscribe to what.
+ * Authentication and authorisation.
  *
  * @param allowAnonymous who may connect without a user name
- * @param usersFile the names and password hashes; null: there are no users
- * @param acl in the order of the file; the first rule that applies decides. None at all: everything
- *     is allowed; else what no rule allows is denied
- * @param jwt login with tokens
+ * @param usersFile the names and password hashes; null if there are no users
+ * @param acl in file order. The first rule that applies decides, and no match denies; an empty list
+ *     allows everything
  * @param filterDeliveries whether the ACL applies to each message of a plain subscription
  * @param certificateLogin whether a verified client certificate needs no user name
  */
@@ -41,30 +40,30 @@ public record SecuritySettings(
 
     /** Who may connect without a user name. */
     public enum AllowAnonymous {
-        /** Everybody while there are no users, and then all listeners must be on loopback. */
+        /** Anyone, provided that there are no users and all listeners are on loopback. */
         LOOPBACK,
         TRUE,
         FALSE
     }
 
-    /** What a rule is about. */
+    /** The operation that a rule applies to. */
     public enum Action {
         PUBLISH,
         SUBSCRIBE,
         ALL
     }
 
-    /** What a rule says. */
+    /** The effect of a rule. */
     public enum Permission {
         ALLOW,
         DENY
     }
 
     /**
-     * One rule.
+     * One ACL rule.
      *
-     * @param user over user names; a client without one is matched by {@code *} only
-     * @param client over client identifiers
+     * @param user matches user names; only {@code *} matches a client without one
+     * @param client matches client identifiers
      * @param topic a topic filter in which {@code %u} and {@code %c} stand for user name and client
      *     identifier
      * @param anonymous whether it applies only to clients without a user name
@@ -81,7 +80,7 @@ public record SecuritySettings(
         }
     }
 
-    /** Whether somebody without a user name may connect. */
+    /** Whether a client without a user name may connect. */
     public boolean acceptsAnonymous() {
         return switch (allowAnonymous) {
             case TRUE -> true;
@@ -90,7 +89,7 @@ public record SecuritySettings(
         };
     }
 
-    /** What an operator should know at the start, if there is something. */
+    /** The start-up notice, if clients can connect without authentication. */
     public Optional<String> notice() {
         if (verifiesUsers() || !acceptsAnonymous()) {
             return Optional.empty();
@@ -105,16 +104,16 @@ public record SecuritySettings(
     static final Setting<AllowAnonymous> ALLOW_ANONYMOUS =
             Setting.of(
                     "security.allow-anonymous",
-                    Kinds.choice(AllowAnonymous.class),
+                    ValueTypes.choice(AllowAnonymous.class),
                     "loopback",
-                    "Whether clients may connect without a user name. `loopback`: as long as there"
-                            + " is no users file or JWT key, and then the broker refuses to start"
-                            + " unless every listener is on a loopback address or demands client"
-                            + " certificates. `true`: always and from everywhere. `false`: never.");
+                    "Whether clients may connect without a user name. `loopback`: only if there is"
+                        + " no users file or JWT key; every listener must then be on a loopback"
+                        + " address or require client certificates, or the broker refuses to start."
+                        + " `true`: always, from any address. `false`: never.");
     static final Setting<Optional<Path>> USERS_FILE =
             Setting.of(
                     "security.users-file",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The file with user names and password hashes, written by `rotamq passwd` or"
                             + " `mosquitto_passwd`. Changes apply within two seconds, also to"
@@ -123,45 +122,57 @@ public record SecuritySettings(
     private static final Setting<Boolean> CERTIFICATE_LOGIN =
             Setting.of(
                     "security.certificate-login",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "true",
                     "Whether a verified client certificate is enough to connect without a user"
                             + " name.");
     static final Setting<Boolean> FILTER_DELIVERIES =
             Setting.of(
                     "security.filter-deliveries",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
                     "Accept every plain subscription and deliver only the topics that the ACL"
                             + " allows, as Mosquitto does. A change needs a restart.");
 
     private static final Setting<Glob> ACL_USER =
-            Setting.of("user", Kinds.glob(), "*", "The user names to which the rule applies.");
+            Setting.of("user", ValueTypes.glob(), "*", "The user names to which the rule applies.");
     private static final Setting<Boolean> ACL_ANONYMOUS =
             Setting.of(
                     "anonymous",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
                     "Whether it applies only to clients without a user name.");
     private static final Setting<Glob> ACL_CLIENT =
-            Setting.of("client", Kinds.glob(), "*", "The client identifiers to which it applies.");
+            Setting.of(
+                    "client",
+                    ValueTypes.glob(),
+                    "*",
+                    "The client identifiers to which it applies.");
     private static final Setting<Action> ACL_ACTION =
-            Setting.of("action", Kinds.choice(Action.class), "all", "What it is about.");
+            Setting.of(
+                    "action",
+                    ValueTypes.choice(Action.class),
+                    "all",
+                    "The operation that the rule applies to.");
     static final Setting<String> ACL_TOPIC =
             Setting.of(
                     "topic",
-                    new TopicFilterText(),
+                    new TopicFilterType(),
                     "#",
                     "A topic filter; `%u` and `%c` in it stand for user name and client identifier."
                         + " A subscription is allowed if the filter covers it, and denied if the"
                         + " two overlap. `$share/NAME/FILTER` names share groups.");
     private static final Setting<Permission> ACL_PERMISSION =
-            Setting.of("permission", Kinds.choice(Permission.class), "allow", "What it says.");
-    static final Setting<List<Raw.Entry>> ACL =
+            Setting.of(
+                    "permission",
+                    ValueTypes.choice(Permission.class),
+                    "allow",
+                    "Whether the rule allows or denies it.");
+    static final Setting<List<RawValue.Entry>> ACL =
             Setting.of(
                     "security.acl",
-                    new EntryList(
-                            Catalogue.of(
+                    new EntryListType(
+                            Schema.of(
                                     List.of(
                                             ACL_USER,
                                             ACL_ANONYMOUS,
@@ -170,20 +181,19 @@ public record SecuritySettings(
                                             ACL_TOPIC,
                                             ACL_PERMISSION))),
                     "",
-                    "Who may publish and subscribe to what. The first rule that applies decides."
-                        + " Without rules everything is allowed; with rules, what none allows is"
-                        + " denied.");
+                    "Who may publish and subscribe to which topics. The first rule that applies"
+                        + " decides. Without rules everything is allowed; with rules, anything that"
+                        + " none allows is denied.");
 
     static final Section SECTION =
             new Section(
                     "Security",
-                    "Without users the broker accepts everybody, and therefore listens on loopback"
-                        + " only: it refuses to start on other addresses unless"
-                        + " `security.allow-anonymous: true` says that this is meant. `rotamq"
-                        + " passwd FILE USER` asks for a password and writes the user into the file"
-                        + " that `security.users-file` names. A client certificate that was"
-                        + " verified ([TLS](#tls)) stands in for a user name. Refused are a wrong"
-                        + " password (0x86) and a missing user name (0x87).",
+                    "Without users the broker accepts every client, so it refuses to listen beyond"
+                        + " loopback unless `security.allow-anonymous` is `true`. `rotamq passwd"
+                        + " FILE USER` adds a user to the file that `security.users-file` names. A"
+                        + " verified client certificate ([TLS](#tls)) can replace a user name. A"
+                        + " wrong password is refused with 0x86, a missing user name with 0x87. See"
+                        + " [Access](../operations/access.md).",
                     Stream.concat(
                                     Stream.of(
                                             ALLOW_ANONYMOUS,
@@ -202,14 +212,8 @@ public record SecuritySettings(
             Listeners.warnOfOpenProxies(values);
         }
         List<AclRule> acl = new ArrayList<>();
-        for (Raw.Entry entry : values.get(ACL)) {
+        for (RawValue.Entry entry : values.get(ACL)) {
             acl.add(rule(entry, values.with(entry.assigned()), hasUsers));
-        }
-        AclWarnings warnings = new AclWarnings(acl);
-        List<Raw.Entry> entries = values.get(ACL);
-        for (int i = 0; i < entries.size(); i++) {
-            Raw.Entry entry = entries.get(i);
-            warnings.of(i).ifPresent(warning -> values.warn(entry, warning));
         }
         return new SecuritySettings(
                 values.get(ALLOW_ANONYMOUS),
@@ -220,27 +224,27 @@ public record SecuritySettings(
                 values.get(CERTIFICATE_LOGIN));
     }
 
-    private static AclRule rule(Raw.Entry entry, Values own, boolean hasUsers)
+    private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)
             throws ConfigurationException {
-        if (!own.isSet(ACL_TOPIC)) {
+        if (!fields.isSet(ACL_TOPIC)) {
             throw ConfigurationException.at(entry.origin(), entry.name(), "has no topic");
         }
         AclRule rule =
                 new AclRule(
-                        own.get(ACL_USER),
-                        own.get(ACL_CLIENT),
-                        own.get(ACL_ACTION),
-                        own.get(ACL_TOPIC),
-                        own.get(ACL_PERMISSION),
-                        own.get(ACL_ANONYMOUS));
-        boolean restsOnNames = !rule.user().equals(Glob.ANY) || rule.topic().contains("%u");
-        if (restsOnNames && rule.anonymous()) {
+                        fields.get(ACL_USER),
+                        fields.get(ACL_CLIENT),
+                        fields.get(ACL_ACTION),
+                        fields.get(ACL_TOPIC),
+                        fields.get(ACL_PERMISSION),
+                        fields.get(ACL_ANONYMOUS));
+        boolean usesUserName = !rule.user().equals(Glob.ANY) || rule.topic().contains("%u");
+        if (usesUserName && rule.anonymous()) {
             throw ConfigurationException.at(
                     entry.origin(),
                     entry.name(),
                     "is for anonymous clients, but depends on a user name");
         }
-        if (restsOnNames && !hasUsers) {
+        if (usesUserName && !hasUsers) {
             throw ConfigurationException.at(
                     entry.origin(),
                     entry.name(),

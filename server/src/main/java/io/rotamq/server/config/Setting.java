@@ -3,24 +3,27 @@ package io.rotamq.server.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of the table of settings, and the only place where the setting is described.
+ * The definition of one setting, from which parsing and the reference page are derived.
  *
  * @param key dotted and in kebab-case, as in {@code rotamq.yaml}
- * @param kind the type of the value
- * @param defaultText the default, written as an operator would; empty for "not set"
- * @param fallback the setting whose value serves as default, if any; then defaultText is unused
- * @param doc one or two sentences for the reference page
+ * @param defaultText the default, as an operator would write it; empty for "not set"
+ * @param fallback the setting whose value is the default instead of {@code defaultText}, if any
+ * @param doc one or two sentences of Markdown for the reference page
  */
 record Setting<T>(
-        String key, Kind<T> kind, String defaultText, @Nullable Setting<T> fallback, String doc) {
+        String key,
+        ValueType<T> type,
+        String defaultText,
+        @Nullable Setting<T> fallback,
+        String doc) {
 
-    static <T> Setting<T> of(String key, Kind<T> kind, String defaultText, String doc) {
-        return new Setting<>(key, kind, defaultText, null, doc);
+    static <T> Setting<T> of(String key, ValueType<T> type, String defaultText, String doc) {
+        return new Setting<>(key, type, defaultText, null, doc);
     }
 
-    /** A setting that takes the value of another one while it is not set itself. */
-    static <T> Setting<T> like(Setting<T> fallback, String key, String doc) {
-        return new Setting<>(key, fallback.kind(), "", fallback, doc);
+    /** A setting that defaults to the value of another one. */
+    static <T> Setting<T> withFallback(Setting<T> fallback, String key, String doc) {
+        return new Setting<>(key, fallback.type(), "", fallback, doc);
     }
 
     /** The name of the environment variable that sets it: {@code ROTAMQ_MQTT_PORT}. */
@@ -28,7 +31,7 @@ record Setting<T>(
         return EnvironmentVariables.name(key);
     }
 
-    // Settings are constants: two of them are the same only if they are the same object.
+    // Compared by identity: entries of different lists may have settings with the same key.
 
     @Override
     public boolean equals(@Nullable Object other) {

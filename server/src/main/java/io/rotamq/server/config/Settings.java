@@ -3,10 +3,7 @@ package io.rotamq.server.config;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The table of all settings. Reading, checking, showing and documenting go through it; a setting
- * that is not here does not exist.
- */
+/** The list of all settings, which drives parsing, {@code config show} and the reference page. */
 final class Settings {
     /** In the order of the reference page. */
     static final List<Section> SECTIONS =
@@ -38,7 +35,7 @@ final class Settings {
                     "mqtt.shared_subscription_strategy", GroupOptions.DEFAULT_STRATEGY,
                     "mqtt.shared_subscription_initial_sticky_pick", GroupOptions.INITIAL_PICK);
 
-    static final Catalogue CATALOGUE = Catalogue.withAliases(ALL, ALIASES);
+    static final Schema SCHEMA = Schema.withAliases(ALL, ALIASES);
 
     private Settings() {}
 }

@@ -8,31 +8,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator says of the groups that match two patterns, in the file or while the broker
- * runs. What it leaves unsaid is as the default has it. Immutable.
+ * Options for the groups whose share name and filter match two patterns, from the file or set at
+ * runtime. Omitted options follow the default. Immutable.
  */
 public final class SharingRule {
     private static final String PREFIX = "sharing.";
 
     static final Setting<Glob> SHARE =
             Setting.of(
-                    "share",
-                    Kinds.glob(),
-                    "*",
-                    "The share names to which the rule applies (`*`: anything).");
+                    "share", ValueTypes.glob(), "*", "The share names to which the rule applies.");
     static final Setting<Glob> FILTER =
             Setting.of(
                     "filter",
-                    Kinds.glob(),
+                    ValueTypes.glob(),
                     "*",
                     "The topic filters, as they are written in SUBSCRIBE, to which it applies:"
                             + " `factory/*` matches the filter `factory/+/temperature`.");
 
     private static final List<Setting<?>> PATTERNS = List.of(SHARE, FILTER);
 
-    /** What an entry of {@code sharing.rules} may say. */
-    static final Catalogue CATALOGUE =
-            Catalogue.ofEntry(
+    /** The keys of an entry of {@code sharing.rules}. */
+    static final Schema SCHEMA =
+            Schema.ofEntry(
                     PREFIX,
                     Stream.of(
                                     PATTERNS,
@@ -50,60 +47,61 @@ public final class SharingRule {
     }
 
     /** An entry of the list in the file. */
-    static SharingRule of(Raw.Entry entry) throws ConfigurationException {
+    static SharingRule of(RawValue.Entry entry) throws ConfigurationException {
         return new SharingRule(entry.name(), Values.of(entry.assigned()));
     }
 
     /**
-     * A rule that is given to a broker that runs.
+     * Parses a runtime rule.
      *
-     * @param texts by the keys of an entry of {@code sharing.rules}: {@code backlog.overflow}
-     * @throws ConfigurationException for the first key or value that is not allowed
+     * @param texts by the keys of an entry of {@code sharing.rules}, such as {@code
+     *     backlog.overflow}
+     * @throws ConfigurationException for the first invalid key or value
      */
     public static SharingRule running(Map<String, String> texts) throws ConfigurationException {
         Origin origin = new Origin.Request();
-        Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : texts.entrySet()) {
-            Setting<?> setting = CATALOGUE.find(each.getKey());
+            Setting<?> setting = SCHEMA.find(each.getKey());
             if (setting == null) {
                 throw ConfigurationException.at(
-                        origin, each.getKey(), CATALOGUE.unknown(each.getKey()));
+                        origin, each.getKey(), SCHEMA.unknown(each.getKey()));
             }
-            assigned.put(setting, new Raw.Scalar(each.getKey(), each.getValue(), origin));
+            assigned.put(setting, new RawValue.Scalar(each.getKey(), each.getValue(), origin));
         }
         return new SharingRule("set while running", Values.of(assigned));
     }
 
-    /** What a rule may say, share and filter aside. */
+    /** The keys of a rule's options, without {@code share} and {@code filter}. */
     public static List<String> keys() {
-        return CATALOGUE.settings().entrySet().stream()
+        return SCHEMA.settings().entrySet().stream()
                 .filter(each -> !PATTERNS.contains(each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /** Whether it says nothing about the groups that it matches. */
+    /** Whether it sets no option. */
     public boolean isEmpty() {
-        return CATALOGUE.settings().values().stream()
+        return SCHEMA.settings().values().stream()
                 .noneMatch(setting -> stated.isSet(setting) && !PATTERNS.contains(setting));
     }
 
-    /** What people call it: {@code sharing.rules[2]}. */
+    /** Its name in messages: {@code sharing.rules[2]}. */
     public String name() {
         return name;
     }
 
-    /** Over the share name. */
+    /** The pattern for the share name. */
     public Glob share() {
         return stated.get(SHARE);
     }
 
-    /** Over the topic filter as it is written, wildcards included. */
+    /** The pattern for the topic filter, whose wildcards it matches literally. */
     public Glob filter() {
         return stated.get(FILTER);
     }
 
-    /** Whether it is about all groups, and so no rule but a default. */
+    /** Whether it matches all groups, and therefore changes the default. */
     boolean isDefault() {
         return matches(Glob.ANY, Glob.ANY);
     }
@@ -113,16 +111,15 @@ public final class SharingRule {
         return share().equals(share) && filter().equals(filter);
     }
 
-    /** This rule, with what another one states in place of what it says itself. */
+    /** This rule, overridden by the options that {@code newer} sets. */
     SharingRule with(SharingRule newer) {
         return new SharingRule(name, newer.stated.over(stated));
     }
 
-    /** What it states, by the keys of the file; {@code backlog} is a map of its own. */
+    /** The options that it sets, by their keys in the file; {@code backlog} is a nested map. */
     public Map<String, Object> stated() {
         Map<String, Object> all = new LinkedHashMap<>();
-        CATALOGUE
-                .settings()
+        SCHEMA.settings()
                 .forEach(
                         (key, setting) -> {
                             if (stated.isSet(setting)) {
@@ -136,7 +133,7 @@ public final class SharingRule {
         T value = stated.get(setting);
         return value instanceof Integer || value instanceof Boolean
                 ? value
-                : setting.kind().show(value);
+                : setting.type().show(value);
     }
 
     private static void put(Map<String, Object> into, String key, Object value) {
@@ -153,11 +150,10 @@ public final class SharingRule {
         section.put(key.substring(dot + 1), value);
     }
 
-    /** What it states, so that {@link #running} makes the same rule of it. */
+    /** The options that it sets, as text that {@link #running} parses to an equal rule. */
     public Map<String, String> texts() {
         Map<String, String> all = new LinkedHashMap<>();
-        CATALOGUE
-                .settings()
+        SCHEMA.settings()
                 .forEach(
                         (key, setting) -> {
                             if (stated.isSet(setting)) {
@@ -168,10 +164,10 @@ public final class SharingRule {
     }
 
     private <T> String text(Setting<T> setting) {
-        return setting.kind().show(stated.get(setting));
+        return setting.type().show(stated.get(setting));
     }
 
-    /** The values of all groups, as far as this one states them. */
+    /** The defaults, overridden by this rule. */
     Values over(Values defaults) {
         return stated.over(defaults);
     }
@@ -183,7 +179,7 @@ public final class SharingRule {
                 name + " (share " + share().pattern() + ", filter " + filter().pattern() + ")");
     }
 
-    // Two are the same if they state the same of the same groups.
+    // Rules are equal if they set the same options for the same patterns.
 
     @Override
     public boolean equals(@Nullable Object other) {
@@ -198,7 +194,9 @@ public final class SharingRule {
         return options().hashCode();
     }
 
-    /** What it says of the groups; a pattern that is not stated is the same as one that is. */
+    /**
+     * The options without the patterns, so that an omitted pattern equals an explicit {@code *}.
+     */
     private Map<String, String> options() {
         Map<String, String> options = texts();
         PATTERNS.forEach(pattern -> options.remove(pattern.key()));

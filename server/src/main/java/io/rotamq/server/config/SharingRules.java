@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which group behaves how: rules set while the broker runs, the newest first; the rules of the
- * file; and a default, which can be changed too. The first rule that matches counts; what it leaves
- * out is as the default has it. Immutable: a change makes another one.
+ * Resolves the settings of a group. The first match wins among the runtime rules, newest first, and
+ * then the file's rules. Omitted options follow the default, which can also change at runtime.
+ * Immutable.
  */
 public final class SharingRules {
-    /** Rules set while running: each group that is made asks them one after the other. */
-    private static final int MOST = 1_000;
+    /** Runtime rules are limited because each new group scans them. */
+    private static final int MAX_RUNTIME_RULES = 1_000;
 
     private final Values configured;
     private final List<SharingRule> file;
@@ -27,7 +27,7 @@ public final class SharingRules {
     private final boolean enabled;
     private final List<Resolved> resolved;
 
-    /** A rule and what it comes to: worked out once, because groups ask when they are made. */
+    /** A rule merged with the default, computed once because every new group needs it. */
     private record Resolved(Glob share, Glob filter, GroupSettings settings, boolean enabled) {}
 
     private SharingRules(
@@ -57,9 +57,10 @@ public final class SharingRules {
                         .toList();
     }
 
-    static SharingRules of(Values values, List<Raw.Entry> entries) throws ConfigurationException {
+    static SharingRules of(Values values, List<RawValue.Entry> entries)
+            throws ConfigurationException {
         List<SharingRule> rules = new ArrayList<>();
-        for (Raw.Entry entry : entries) {
+        for (RawValue.Entry entry : entries) {
             rules.add(SharingRule.of(entry));
         }
         return new SharingRules(values, rules, List.of(), null);
@@ -115,22 +116,22 @@ public final class SharingRules {
         return file;
     }
 
-    /** The rules set while running, in the order in which they are asked. */
+    /** The runtime rules, newest first. */
     public List<SharingRule> running() {
         return running;
     }
 
-    /** What was said of the default while running. */
+    /** The runtime change of the default, if any. */
     public Optional<SharingRule> runningDefault() {
         return Optional.ofNullable(runningDefault);
     }
 
     /**
-     * With one rule more, before all others, in place of the one with the same patterns; if both
-     * are {@code *}, it changes the default.
+     * Adds a runtime rule with the highest precedence, replacing one with the same patterns. If
+     * both patterns are {@code *}, it changes the default.
      *
-     * @param merged whether what such a rule said before, and this one does not, stays
-     * @throws ConfigurationException when there are too many
+     * @param merged whether to keep the replaced rule's options that the new one omits
+     * @throws ConfigurationException if there are too many rules
      */
     public SharingRules with(SharingRule rule, boolean merged) throws ConfigurationException {
         SharingRule earlier = find(rule.share(), rule.filter());
@@ -138,11 +139,12 @@ public final class SharingRules {
         if (rule.isDefault()) {
             return new SharingRules(configured, file, running, stated);
         }
-        if (earlier == null && running.size() >= MOST) {
+        if (earlier == null && running.size() >= MAX_RUNTIME_RULES) {
             throw ConfigurationException.at(
                     new Origin.Request(),
                     "share",
-                    MOST + " rules are set already: reset one, or write them in the file");
+                    MAX_RUNTIME_RULES
+                            + " rules are set already: reset one, or write them in the file");
         }
         List<SharingRule> rules = new ArrayList<>(running);
         rules.remove(earlier);
@@ -151,23 +153,23 @@ public final class SharingRules {
     }
 
     /**
-     * With these rules, the oldest first, in place of all that were set while running; however many
-     * they are, for they hold already.
+     * Replaces all runtime rules with these, given oldest first. The limit does not apply, because
+     * they are already in force.
      */
-    public SharingRules replaced(List<SharingRule> agreed) {
+    public SharingRules replaced(List<SharingRule> oldestFirst) {
         List<SharingRule> newestFirst = new ArrayList<>();
-        SharingRule standard = null;
-        for (SharingRule rule : agreed.reversed()) {
+        SharingRule newDefault = null;
+        for (SharingRule rule : oldestFirst.reversed()) {
             if (rule.isDefault()) {
-                standard = rule;
+                newDefault = rule;
             } else {
                 newestFirst.add(rule);
             }
         }
-        return new SharingRules(configured, file, newestFirst, standard);
+        return new SharingRules(configured, file, newestFirst, newDefault);
     }
 
-    /** Without what was set while running for these patterns; empty if nothing was. */
+    /** Removes the runtime rule with these patterns; empty if there is none. */
     public Optional<SharingRules> without(Glob share, Glob filter) {
         SharingRule rule = find(share, filter);
         if (rule == null) {
@@ -180,7 +182,7 @@ public final class SharingRules {
                         configured, file, rules, rule.isDefault() ? null : runningDefault));
     }
 
-    /** What was set while running for these patterns. */
+    /** The runtime rule with these patterns. */
     public Optional<SharingRule> running(Glob share, Glob filter) {
         return Optional.ofNullable(find(share, filter));
     }
@@ -192,12 +194,12 @@ public final class SharingRules {
                 .orElse(null);
     }
 
-    /** Settings by the keys of a rule, in the words of the file; {@code backlog} is a map. */
+    /** The settings, with the keys and value syntax of a rule; {@code backlog} is a nested map. */
     public static Map<String, Object> describe(GroupSettings settings) {
         return GroupOptions.describe(settings);
     }
 
-    // Two are the same if they give the same to every group.
+    // Rule sets are equal if they resolve every group alike.
 
     @Override
     public boolean equals(@Nullable Object other) {

@@ -4,21 +4,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Shared subscriptions.
+ * The settings of shared subscriptions.
  *
- * @param enabled whether there are any
- * @param rules which group behaves how
+ * @param enabled whether they are available
  */
 public record SharingSettings(boolean enabled, SharingRules rules) {
     static final Setting<Boolean> ENABLED = GroupOptions.ENABLED;
-    static final Setting<List<Raw.Entry>> RULES =
+    static final Setting<List<RawValue.Entry>> RULES =
             Setting.of(
                     "sharing.rules",
-                    new EntryList(SharingRule.CATALOGUE),
+                    new EntryListType(SharingRule.SCHEMA),
                     "",
-                    "Options of single groups. The first rule whose `share` and `filter` match a"
-                            + " group gives its `strategy` and whatever else it says; what it"
-                            + " leaves out is as above.");
+                    "Options for individual groups. The first rule whose `share` and `filter` match"
+                            + " a group applies. Options that it omits have the values above.");
 
     static final Section SECTION =
             new Section(

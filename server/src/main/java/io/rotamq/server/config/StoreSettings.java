@@ -1,20 +1,19 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Quantities.GIB;
-import static io.rotamq.server.config.Quantities.MIB;
+import static io.rotamq.server.config.NumericTypes.GIB;
+import static io.rotamq.server.config.NumericTypes.MIB;
 
 import java.util.stream.Stream;
 
 /**
- * How what outlives the process is kept, below {@code node.data}.
+ * The settings of the store under {@code node.data}. Sizes are in bytes.
  *
- * @param enabled false: nothing outlives the process
- * @param sync when something counts as safe
- * @param reserve what has to stay free of the disk; bytes
- * @param queue what may wait for the disk; bytes
- * @param writeBuffers memory outside of the heap for what is not in files yet; bytes
- * @param blockCache memory outside of the heap for what was read; bytes
- * @param cold where old records of streams go
+ * @param enabled false if nothing is persistent
+ * @param reserve the disk space to keep free
+ * @param queue the maximum size of pending writes
+ * @param writeBuffers off-heap memory for writes that are not yet flushed
+ * @param blockCache off-heap memory for blocks that were read
+ * @param cold the cold tier of streams
  */
 public record StoreSettings(
         boolean enabled,
@@ -35,7 +34,7 @@ public record StoreSettings(
         this(enabled, sync, reserve, queue, writeBuffers, blockCache, ColdTierSettings.NONE);
     }
 
-    /** When something counts as safe. */
+    /** When a write is acknowledged: after the sync, or once the operating system has it. */
     public enum Sync {
         COMMIT,
         OS
@@ -44,44 +43,44 @@ public record StoreSettings(
     static final Setting<Boolean> ENABLED =
             Setting.of(
                     "storage.enabled",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "true",
-                    "Whether sessions with an expiry, what waits for them, and retained messages"
-                            + " outlive the process. `false`: nothing is read or written.");
+                    "Whether persistent sessions, their queued messages and retained messages are"
+                            + " stored on disk. `false`: nothing is read or written.");
     static final Setting<Sync> SYNC =
             Setting.of(
                     "storage.sync",
-                    Kinds.choice(Sync.class),
+                    ValueTypes.choice(Sync.class),
                     "commit",
-                    "When something counts as safe and is acknowledged. `commit`: when it is on the"
-                            + " disk, so that it survives a power cut. `os`: when the operating"
-                            + " system has it, so that it survives the death of the process.");
+                    "When a write is acknowledged. `commit`: after it is synced to disk, so it"
+                        + " survives a power cut. `os`: after the operating system has it, so it"
+                        + " survives a process crash.");
     static final Setting<Long> RESERVE =
             Setting.of(
                     "storage.reserve",
-                    Quantities.size(0, 1024 * GIB),
+                    NumericTypes.size(0, 1024 * GIB),
                     "1GiB",
-                    "While less of the disk is free, publishes that would have to be stored are"
-                            + " refused with 0x97; the rest is served.");
+                    "The disk space to keep free. Below it, publishes that need storage are refused"
+                            + " (0x97); other traffic continues.");
     static final Setting<Long> QUEUE =
             Setting.of(
                     "storage.queue",
-                    Quantities.size(MIB, 16 * GIB),
+                    NumericTypes.size(MIB, 16 * GIB),
                     "64MiB",
-                    "The most bytes that wait for the disk. Beyond it the broker waits for the"
+                    "The maximum size of pending disk writes. Above it, the broker waits for the"
                             + " disk.");
     static final Setting<Long> WRITE_BUFFERS =
             Setting.of(
                     "storage.write-buffers",
-                    Quantities.size(8 * MIB, 16 * GIB),
+                    NumericTypes.size(8 * MIB, 16 * GIB),
                     "64MiB",
-                    "Memory outside of the heap for what is not in tables yet.");
+                    "Off-heap memory for writes that are not yet flushed to RocksDB's tables.");
     static final Setting<Long> BLOCK_CACHE =
             Setting.of(
                     "storage.block-cache",
-                    Quantities.size(MIB, 64 * GIB),
+                    NumericTypes.size(MIB, 64 * GIB),
                     "32MiB",
-                    "Memory outside of the heap for what was read from tables.");
+                    "Off-heap memory for blocks read from RocksDB's tables.");
 
     static final Section SECTION =
             new Section(

@@ -30,42 +30,42 @@ public final class StreamOptions {
     private static final Origin REQUEST = new Origin.Request();
 
     private static final Setting<String> SHARE =
-            Setting.of("share", Kinds.text(), "", "Required. The share name.");
+            Setting.of("share", ValueTypes.text(), "", "Required. The share name.");
     private static final Setting<String> FILTER =
             Setting.of(
                     "filter",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "Required. A topic filter within one of the stream's topics.");
     private static final Setting<SubscriptionType> TYPE =
             Setting.of(
                     "type",
-                    Kinds.choice(SubscriptionType.class),
+                    ValueTypes.choice(SubscriptionType.class),
                     "shared",
                     "How messages are divided among consumers.");
     private static final Setting<Position> START =
-            Setting.of("start", new PositionText(), "earliest", "Where a new subscription begins.");
+            Setting.of("start", new PositionType(), "earliest", "Where a new subscription begins.");
     private static final Setting<Duration> RETRY_DELAY =
             Setting.of(
                     "retry-delay",
-                    Quantities.span(Duration.ZERO, Duration.ofHours(1)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofHours(1)),
                     "100ms",
                     "The delay after a first rejection or timeout; it doubles each time.");
     private static final Setting<DeliveryPolicy.OnReject> ON_REJECT =
             Setting.of(
                     "on-reject",
-                    Kinds.choice(DeliveryPolicy.OnReject.class),
+                    ValueTypes.choice(DeliveryPolicy.OnReject.class),
                     "discard",
                     "What a negative PUBACK does.");
     private static final Setting<DeliveryPolicy.UnmatchedKeys> UNMATCHED_KEYS =
             Setting.of(
                     "unmatched-keys",
-                    Kinds.choice(DeliveryPolicy.UnmatchedKeys.class),
+                    ValueTypes.choice(DeliveryPolicy.UnmatchedKeys.class),
                     "skip",
                     "What happens to a key that no connected consumer's filter matches.");
 
-    private static final Catalogue SUBSCRIPTION =
-            Catalogue.ofEntry(
+    private static final Schema SUBSCRIPTION =
+            Schema.ofEntry(
                     "sharing.",
                     List.of(
                             SHARE,
@@ -83,7 +83,7 @@ public final class StreamOptions {
     private static final Setting<String> NAME =
             Setting.of(
                     "name",
-                    Kinds.text(),
+                    ValueTypes.text(),
                     "",
                     "Required. Letters, digits, dots, dashes and underscores.");
     private static final Setting<List<TopicFilter>> TOPICS =
@@ -91,58 +91,59 @@ public final class StreamOptions {
                     "topics",
                     new FilterList(),
                     "",
-                    "Required. What the stream captures; streams must not overlap.");
+                    "Required. The topic filters that the stream captures; streams must not"
+                            + " overlap.");
     private static final Setting<Integer> PARTITIONS =
             Setting.of(
                     "partitions",
-                    Quantities.whole(1, StreamDefinition.MAX_PARTITIONS),
+                    NumericTypes.integer(1, StreamDefinition.MAX_PARTITIONS),
                     "1",
                     "Cannot be changed later.");
     private static final Setting<RoutingKey> KEY =
             Setting.of(
                     "key",
-                    new RoutingKeyText(),
+                    new RoutingKeyType(),
                     "client-id",
                     "Chooses the partition and keeps order. Cannot be changed later.");
     private static final Setting<Duration> MAX_AGE =
             Setting.of(
                     "retention.max-age",
-                    Quantities.span(Duration.ZERO, Duration.ofDays(36_500)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
                     "0s",
                     "Older messages are removed. 0: no limit.");
     private static final Setting<Long> MAX_BYTES =
             Setting.of(
                     "retention.max-bytes",
-                    Quantities.size(0, 1_000_000 * Quantities.GIB),
+                    NumericTypes.size(0, 1_000_000 * NumericTypes.GIB),
                     "0",
                     "For all partitions together, before compression. 0: no limit.");
     private static final Setting<Integer> MAX_MESSAGES =
             Setting.of(
                     "retention.max-messages",
-                    Quantities.whole(0, 2_000_000_000),
+                    NumericTypes.integer(0, 2_000_000_000),
                     "0",
                     "For all partitions together. 0: no limit.");
     private static final Setting<Boolean> UNTIL_ACKNOWLEDGED =
             Setting.of(
                     "retention.until-acknowledged",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
-                    "Also remove what every subscription has acknowledged.");
+                    "Also remove the messages that every subscription has acknowledged.");
     private static final Setting<Boolean> CLIENT_SUBSCRIPTIONS =
             Setting.of(
                     "client-subscriptions",
-                    Kinds.flag(),
+                    ValueTypes.flag(),
                     "false",
                     "Whether SUBSCRIBE may declare durable subscriptions.");
-    private static final Setting<List<Raw.Entry>> SUBSCRIPTIONS =
+    private static final Setting<List<RawValue.Entry>> SUBSCRIPTIONS =
             Setting.of(
                     "subscriptions",
-                    new EntryList(SUBSCRIPTION),
+                    new EntryListType(SUBSCRIPTION),
                     "",
                     "The stream's durable subscriptions.");
 
-    static final Catalogue STREAM =
-            Catalogue.of(
+    static final Schema STREAM =
+            Schema.of(
                     List.of(
                             NAME,
                             TOPICS,
@@ -170,10 +171,10 @@ public final class StreamOptions {
         }
     }
 
-    static StreamDefinition stream(Raw.Entry entry) throws ConfigurationException {
+    static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, NAME, TOPICS);
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();
-        for (Raw.Entry each : values.get(SUBSCRIPTIONS)) {
+        for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
             subscriptions.add(subscription(each));
         }
         Retention retention =
@@ -206,13 +207,13 @@ public final class StreamOptions {
         }
     }
 
-    private static SubscriptionDefinition subscription(Raw.Entry entry)
+    private static SubscriptionDefinition subscription(RawValue.Entry entry)
             throws ConfigurationException {
         Values values = require(entry, SHARE, FILTER);
         TopicFilter filter = TopicFilter.parse(values.get(FILTER));
         if (filter == null) {
             throw values.conflict(
-                    FILTER, Kinds.quoted(values.get(FILTER)) + " is not a topic filter");
+                    FILTER, ValueTypes.quoted(values.get(FILTER)) + " is not a topic filter");
         }
         DeliveryPolicy policy =
                 new DeliveryPolicy(
@@ -228,15 +229,15 @@ public final class StreamOptions {
     public static Map<String, Object> describe(StreamDefinition stream) {
         Map<String, Object> retention = new LinkedHashMap<>();
         retention.put(
-                "max-age", MAX_AGE.kind().show(Duration.ofMillis(stream.retention().maxAge())));
-        retention.put("max-bytes", MAX_BYTES.kind().show(stream.retention().maxBytes()));
+                "max-age", MAX_AGE.type().show(Duration.ofMillis(stream.retention().maxAge())));
+        retention.put("max-bytes", MAX_BYTES.type().show(stream.retention().maxBytes()));
         retention.put("max-messages", stream.retention().maxMessages());
         retention.put("until-acknowledged", stream.retention().untilAcknowledged());
         Map<String, Object> options = new LinkedHashMap<>();
         options.put(NAME.key(), stream.name());
         options.put(TOPICS.key(), stream.topics().stream().map(TopicFilter::toString).toList());
         options.put(PARTITIONS.key(), stream.partitions());
-        options.put(KEY.key(), KEY.kind().show(stream.key()));
+        options.put(KEY.key(), KEY.type().show(stream.key()));
         options.put("retention", retention);
         options.put(CLIENT_SUBSCRIPTIONS.key(), stream.clientSubscriptions());
         return options;
@@ -252,16 +253,16 @@ public final class StreamOptions {
         options.put(START.key(), subscription.start().toString());
         options.putAll(RetryOptions.describe(policy.retry()));
         options.put(
-                RETRY_DELAY.key(), RETRY_DELAY.kind().show(Duration.ofMillis(policy.retryDelay())));
-        options.put(ON_REJECT.key(), ON_REJECT.kind().show(policy.onReject()));
-        options.put(UNMATCHED_KEYS.key(), UNMATCHED_KEYS.kind().show(policy.unmatchedKeys()));
+                RETRY_DELAY.key(), RETRY_DELAY.type().show(Duration.ofMillis(policy.retryDelay())));
+        options.put(ON_REJECT.key(), ON_REJECT.type().show(policy.onReject()));
+        options.put(UNMATCHED_KEYS.key(), UNMATCHED_KEYS.type().show(policy.unmatchedKeys()));
         return options;
     }
 
-    private static Values require(Raw.Entry entry, Setting<?>... required)
+    private static Values require(RawValue.Entry entry, Setting<?>... required)
             throws ConfigurationException {
         for (Setting<?> setting : required) {
-            if (!(entry.assigned().get(setting) instanceof Raw.Scalar given)
+            if (!(entry.assigned().get(setting) instanceof RawValue.Scalar given)
                     || given.text().isEmpty()) {
                 throw ConfigurationException.at(
                         entry.origin(), entry.name(), setting.key() + " is required");
@@ -270,40 +271,41 @@ public final class StreamOptions {
         return Values.of(entry.assigned());
     }
 
-    private static Raw.Entry entry(
-            String name, Catalogue catalogue, Map<String, ?> base, Map<?, ?> request)
+    private static RawValue.Entry entry(
+            String name, Schema schema, Map<String, ?> base, Map<?, ?> request)
             throws ConfigurationException {
-        Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
-        assign("", base, catalogue, assigned);
-        assign("", request, catalogue, assigned);
-        return new Raw.Entry(name, REQUEST, assigned);
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
+        assign("", base, schema, assigned);
+        assign("", request, schema, assigned);
+        return new RawValue.Entry(name, REQUEST, assigned);
     }
 
     /** A null restores the default, as in a JSON merge patch. */
     private static void assign(
-            String prefix, Map<?, ?> object, Catalogue catalogue, Map<Setting<?>, Raw> assigned)
+            String prefix, Map<?, ?> object, Schema schema, Map<Setting<?>, RawValue> assigned)
             throws ConfigurationException {
         for (Map.Entry<?, ?> each : object.entrySet()) {
             String key = prefix + each.getKey();
             Object value = each.getValue();
-            Setting<?> setting = catalogue.find(key);
-            if (setting == null && value instanceof Map<?, ?> section && catalogue.isSection(key)) {
-                assign(key + ".", section, catalogue, assigned);
+            Setting<?> setting = schema.find(key);
+            if (setting == null && value instanceof Map<?, ?> section && schema.isSection(key)) {
+                assign(key + ".", section, schema, assigned);
             } else if (setting == null) {
-                throw ConfigurationException.at(REQUEST, key, catalogue.unknown(key));
+                throw ConfigurationException.at(REQUEST, key, schema.unknown(key));
             } else if (value == null) {
                 assigned.remove(setting);
             } else {
-                assigned.put(setting, raw(key, setting.kind(), value));
+                assigned.put(setting, raw(key, setting.type(), value));
             }
         }
     }
 
-    private static Raw raw(String key, Kind<?> kind, Object value) throws ConfigurationException {
-        if (kind instanceof EntryList table
+    private static RawValue raw(String key, ValueType<?> type, Object value)
+            throws ConfigurationException {
+        if (type instanceof EntryListType table
                 && value instanceof List<?> items
                 && items.stream().allMatch(Map.class::isInstance)) {
-            List<Raw.Entry> entries = new ArrayList<>();
+            List<RawValue.Entry> entries = new ArrayList<>();
             for (Object item : items) {
                 entries.add(
                         entry(
@@ -312,21 +314,21 @@ public final class StreamOptions {
                                 Map.of(),
                                 (Map<?, ?>) item));
             }
-            return new Raw.Table(key, entries, REQUEST);
+            return new RawValue.Table(key, entries, REQUEST);
         }
-        if (kind.list()
+        if (type.list()
                 && value instanceof List<?> items
                 && items.stream().allMatch(String.class::isInstance)) {
-            return new Raw.Scalar(
+            return new RawValue.Scalar(
                     key,
                     items.stream().map(String::valueOf).collect(Collectors.joining(SEPARATOR)),
                     REQUEST);
         }
-        if (kind instanceof EntryList || value instanceof List || value instanceof Map) {
+        if (type instanceof EntryListType || value instanceof List || value instanceof Map) {
             throw ConfigurationException.at(
-                    REQUEST, key, "has the wrong form; allowed: " + kind.allowed());
+                    REQUEST, key, "has the wrong form; allowed: " + type.allowed());
         }
-        return new Raw.Scalar(key, value.toString(), REQUEST);
+        return new RawValue.Scalar(key, value.toString(), REQUEST);
     }
 
     private static StreamException invalid(ConfigurationException e) {
@@ -334,11 +336,12 @@ public final class StreamOptions {
                 String.valueOf(e.getMessage()).replaceFirst("^request: ", ""));
     }
 
-    private record PositionText() implements Kind<Position> {
+    private record PositionType() implements ValueType<Position> {
         @Override
-        public Position parse(String text, Path base) throws BadValue {
+        public Position parse(String text, Path base) throws InvalidValue {
             return Position.parse(text)
-                    .orElseThrow(() -> new BadValue(Kinds.quoted(text) + " is not a position"));
+                    .orElseThrow(
+                            () -> new InvalidValue(ValueTypes.quoted(text) + " is not a position"));
         }
 
         @Override
@@ -347,21 +350,21 @@ public final class StreamOptions {
         }
     }
 
-    private record FilterList() implements Kind<List<TopicFilter>> {
+    private record FilterList() implements ValueType<List<TopicFilter>> {
         private static final int MAX_FILTERS = 100;
 
         @Override
-        public List<TopicFilter> parse(String text, Path base) throws BadValue {
+        public List<TopicFilter> parse(String text, Path base) throws InvalidValue {
             Set<TopicFilter> filters = new LinkedHashSet<>();
             for (String item : text.isEmpty() ? new String[0] : text.split(SEPARATOR, -1)) {
                 TopicFilter filter = TopicFilter.parse(item);
                 if (filter == null) {
-                    throw new BadValue(Kinds.quoted(item) + " is not a topic filter");
+                    throw new InvalidValue(ValueTypes.quoted(item) + " is not a topic filter");
                 }
                 filters.add(filter);
             }
             if (filters.size() > MAX_FILTERS) {
-                throw new BadValue("has " + filters.size() + " filters");
+                throw new InvalidValue("has " + filters.size() + " filters");
             }
             return List.copyOf(filters);
         }

@@ -7,18 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Streams.
- *
- * @param declared those of the configuration file
- */
+/** The streams declared in the configuration file. */
 public record StreamSettings(List<StreamDefinition> declared) {
     public static final StreamSettings NONE = new StreamSettings(List.of());
 
-    static final Setting<List<Raw.Entry>> STREAMS =
+    static final Setting<List<RawValue.Entry>> STREAMS =
             Setting.of(
                     "streams",
-                    new EntryList(StreamOptions.STREAM),
+                    new EntryListType(StreamOptions.STREAM),
                     "",
                     "Streams to create or update at every start. Removing an entry deletes"
                             + " nothing.");
@@ -35,7 +31,7 @@ public record StreamSettings(List<StreamDefinition> declared) {
 
     static StreamSettings of(Values values) throws ConfigurationException {
         Map<String, StreamDefinition> streams = new LinkedHashMap<>();
-        for (Raw.Entry entry : values.get(STREAMS)) {
+        for (RawValue.Entry entry : values.get(STREAMS)) {
             StreamDefinition stream = StreamOptions.stream(entry);
             if (streams.put(stream.name(), stream) != null) {
                 throw ConfigurationException.at(

@@ -20,11 +20,11 @@ public record SubscriptionSettings(Overlap overlap) {
     static final Setting<Overlap> OVERLAP =
             Setting.of(
                     "subscriptions.overlap",
-                    Kinds.choice(Overlap.class),
+                    ValueTypes.choice(Overlap.class),
                     "merge",
-                    "What a client gets when several of its plain subscriptions match a message:"
-                        + " `merge`, one copy at the highest QoS with all identifiers; `separate`,"
-                        + " one copy for each.");
+                    "How a message that matches several plain subscriptions of a client is"
+                        + " delivered. `merge`: one copy at the highest QoS, with all subscription"
+                        + " identifiers. `separate`: one copy each.");
 
     static final Section SECTION = new Section("Subscriptions", "", List.of(OVERLAP));
 

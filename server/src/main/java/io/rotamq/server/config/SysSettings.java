@@ -12,7 +12,7 @@ public record SysSettings(Duration interval) {
     static final Setting<Duration> INTERVAL =
             Setting.of(
                     "sys.interval",
-                    Quantities.span(Duration.ZERO, Duration.ofHours(1)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofHours(1)),
                     "10s",
                     "How often the topics below `$SYS` are published. 0: never.");
 

@@ -7,17 +7,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How both TLS listeners prove who they are, and whom they want to know.
+ * The certificates and options of the TLS and secure WebSocket listeners.
  *
- * @param certificate the PEM file with the certificate and its chain; null while no listener needs
- *     it
- * @param privateKey the PEM file with its key; null while no listener needs it
- * @param privateKeyPassword null: the key is not encrypted
- * @param clientCa the PEM file with the authorities that sign clients; null without client
- *     certificates
- * @param clientCertificate whether clients show a certificate
- * @param versions the versions of TLS that are spoken, at least one
- * @param reloadInterval how often to look whether a file has changed; zero: never
+ * @param certificate the PEM file with the certificate and its chain; null if no listener needs it
+ * @param privateKey the PEM file with its key; null if no listener needs it
+ * @param privateKeyPassword null if the key is not encrypted
+ * @param clientCa the PEM file with the CA certificates that verify clients; null for none
+ * @param versions the accepted TLS versions, at least one
+ * @param reloadInterval how often the files are checked for changes; zero for never
  */
 public record TlsSettings(
         @Nullable Path certificate,
@@ -28,7 +25,7 @@ public record TlsSettings(
         List<TlsVersion> versions,
         Duration reloadInterval) {
 
-    /** Whether a client must, can or cannot show a certificate. */
+    /** Whether clients are asked for a certificate, and whether one is required. */
     public enum ClientCertificate {
         NONE,
         OPTIONAL,
@@ -36,7 +33,7 @@ public record TlsSettings(
     }
 
     /** A version of TLS. */
-    public enum TlsVersion implements Kinds.Spelled {
+    public enum TlsVersion implements ValueTypes.Keyword {
         V1_2("TLSv1.2"),
         V1_3("TLSv1.3");
 
@@ -56,53 +53,53 @@ public record TlsSettings(
     static final Setting<Optional<Path>> CERTIFICATE =
             Setting.of(
                     "tls.certificate",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The PEM file with the server's certificate, followed by its chain.");
     static final Setting<Optional<Path>> PRIVATE_KEY =
             Setting.of(
                     "tls.private-key",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<String> PRIVATE_KEY_PASSWORD =
             Setting.of(
                     "tls.private-key-password",
-                    Kinds.secret(),
+                    ValueTypes.secret(),
                     "",
-                    "The password of the private key, if it is encrypted. Never shown. Prefer the"
-                        + " environment to the command line, where other users of the machine can"
-                        + " read it.");
+                    "The password of an encrypted key. Never shown. Prefer the environment to the"
+                            + " command line, which other users of the machine can read.");
     static final Setting<Optional<Path>> CLIENT_CA =
             Setting.of(
                     "tls.client-ca",
-                    Kinds.file(),
+                    ValueTypes.file(),
                     "",
-                    "The PEM file with the authorities whose client certificates are accepted.");
+                    "The PEM file with the CA certificates that verify client certificates.");
     static final Setting<ClientCertificate> CLIENT_CERTIFICATE =
             Setting.of(
                     "tls.client-certificate",
-                    Kinds.choice(ClientCertificate.class),
+                    ValueTypes.choice(ClientCertificate.class),
                     "none",
-                    "Whether clients are asked for a certificate, and refused without one.");
+                    "Whether clients are asked for a certificate. `required` refuses those without"
+                            + " one.");
     static final Setting<List<TlsVersion>> VERSIONS =
             Setting.of(
                     "tls.versions",
-                    Kinds.choices(TlsVersion.class),
+                    ValueTypes.choices(TlsVersion.class),
                     "TLSv1.2,TLSv1.3",
-                    "The versions of TLS that are spoken.");
+                    "The accepted TLS versions.");
     static final Setting<Duration> RELOAD_INTERVAL =
             Setting.of(
                     "tls.reload-interval",
-                    Quantities.span(Duration.ZERO, Duration.ofDays(1)),
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
                     "30s",
-                    "How often to look whether certificate, key or authorities have changed; new"
-                            + " connections then get the new ones. 0: never.");
+                    "How often the certificate, key and CA files are checked for changes, which"
+                            + " apply to new connections. 0: never.");
 
     static final Section SECTION =
             new Section(
                     "TLS",
-                    "For `tls` and `wss` alike.",
+                    "These apply to the `tls` and `wss` listeners.",
                     List.of(
                             CERTIFICATE,
                             PRIVATE_KEY,
@@ -124,7 +121,7 @@ public record TlsSettings(
                 values.get(RELOAD_INTERVAL));
     }
 
-    /** Without the password: records end up in logs. */
+    /** Omits the password, because records are logged. */
     @Override
     public String toString() {
         return "TlsSettings[certificate=" + certificate + ", versions=" + versions + "]";

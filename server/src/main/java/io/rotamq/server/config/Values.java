@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The values that were set, read according to their settings. Immutable but for the warnings, which
- * one thread collects while the configuration is read.
+ * The parsed values of the settings that were set. Immutable except for the warnings, which one
+ * thread collects while the configuration is read.
  */
 final class Values {
     private static final Origin DEFAULT = new Origin.Default();
@@ -26,21 +26,21 @@ final class Values {
 
     private record Value<T>(T value, String text, String key, Origin origin) {}
 
-    /** Reads what was assigned; the first value that is not allowed ends it. */
-    static Values of(Map<Setting<?>, Raw> assigned) throws ConfigurationException {
+    /** Parses the assigned values, and fails at the first invalid one. */
+    static Values of(Map<Setting<?>, RawValue> assigned) throws ConfigurationException {
         return new Values(Map.of(), new LinkedHashSet<>()).with(assigned);
     }
 
-    /** These values, overridden by what an entry of a list assigns. */
-    Values with(Map<Setting<?>, Raw> assigned) throws ConfigurationException {
+    /** These values, overridden by further assignments such as those of a list entry. */
+    Values with(Map<Setting<?>, RawValue> assigned) throws ConfigurationException {
         Map<Setting<?>, Value<?>> all = new HashMap<>(values);
-        for (Map.Entry<Setting<?>, Raw> each : assigned.entrySet()) {
+        for (Map.Entry<Setting<?>, RawValue> each : assigned.entrySet()) {
             all.put(each.getKey(), read(each.getKey(), each.getValue()));
         }
         return new Values(all, warnings);
     }
 
-    /** These values, and others where these say nothing. */
+    /** These values, with {@code others} for the settings that they omit. */
     Values over(Values others) {
         Map<Setting<?>, Value<?>> all = new HashMap<>(others.values);
         all.putAll(values);
@@ -50,7 +50,7 @@ final class Values {
     <T> T get(Setting<T> setting) {
         Value<?> value = values.get(setting);
         if (value != null) {
-            @SuppressWarnings("unchecked") // read() stores under a setting what its kind returned
+            @SuppressWarnings("unchecked") // read() stores under a setting what its type returned
             T typed = (T) value.value();
             return typed;
         }
@@ -67,7 +67,7 @@ final class Values {
         return value == null ? DEFAULT : value.origin();
     }
 
-    /** A value that is allowed by itself but not together with others. */
+    /** The error for a value that is valid by itself but conflicts with others. */
     ConfigurationException conflict(Setting<?> setting, String problem) {
         Value<?> value = values.get(setting);
         return value == null
@@ -86,7 +86,7 @@ final class Values {
         warn(String.valueOf(conflict(setting, problem).getMessage()));
     }
 
-    void warn(Raw.Entry entry, String problem) {
+    void warn(RawValue.Entry entry, String problem) {
         warn(entry.origin().describe() + ": " + entry.name() + ": " + problem);
     }
 
@@ -100,31 +100,34 @@ final class Values {
 
     private static <T> T defaultOf(Setting<T> setting) {
         try {
-            return setting.kind().parse(setting.defaultText(), Path.of(""));
-        } catch (Kind.BadValue e) {
+            return setting.type().parse(setting.defaultText(), Path.of(""));
+        } catch (ValueType.InvalidValue e) {
             throw new IllegalStateException(
                     "default of " + setting.key() + ": " + e.getMessage(), e);
         }
     }
 
-    private static <T> Value<?> read(Setting<T> setting, Raw raw) throws ConfigurationException {
+    private static <T> Value<?> read(Setting<T> setting, RawValue raw)
+            throws ConfigurationException {
         return switch (raw) {
-            case Raw.Table table -> new Value<>(table.entries(), "", table.key(), table.origin());
-            case Raw.Scalar scalar ->
+            case RawValue.Table table ->
+                    new Value<>(table.entries(), "", table.key(), table.origin());
+            case RawValue.Scalar scalar ->
                     new Value<>(
-                            parse(setting.kind(), scalar),
+                            parse(setting.type(), scalar),
                             scalar.text(),
                             scalar.key(),
                             scalar.origin());
         };
     }
 
-    private static <T> T parse(Kind<T> kind, Raw.Scalar scalar) throws ConfigurationException {
+    private static <T> T parse(ValueType<T> type, RawValue.Scalar scalar)
+            throws ConfigurationException {
         try {
-            return kind.parse(scalar.text(), scalar.origin().base());
-        } catch (Kind.BadValue e) {
+            return type.parse(scalar.text(), scalar.origin().base());
+        } catch (ValueType.InvalidValue e) {
             throw ConfigurationException.at(
-                    scalar.origin(), scalar.key(), e.getMessage() + "; allowed: " + kind.allowed());
+                    scalar.origin(), scalar.key(), e.getMessage() + "; allowed: " + type.allowed());
         }
     }
 }

@@ -21,8 +21,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * A configuration file: nested mappings, flattened to dotted keys, each with its line. It is read
- * as nodes and not as objects, because objects have forgotten their lines.
+ * Flattens a configuration file's nested mappings to dotted keys. It reads YAML nodes instead of
+ * objects, because only nodes have line numbers.
  */
 final class YamlFile {
     /** Aliases let a small file expand enormously; this bounds the characters that are visited. */
@@ -41,47 +41,47 @@ final class YamlFile {
     }
 
     /** The settings that the file assigns. */
-    static Map<Setting<?>, Raw> read(Path file, Catalogue catalogue) throws ConfigurationException {
-        return new YamlFile(file).assigned(catalogue);
+    static Map<Setting<?>, RawValue> read(Path file, Schema schema) throws ConfigurationException {
+        return new YamlFile(file).assigned(schema);
     }
 
-    private Map<Setting<?>, Raw> assigned(Catalogue catalogue) throws ConfigurationException {
-        Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
+    private Map<Setting<?>, RawValue> assigned(Schema schema) throws ConfigurationException {
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         Optional<Node> root = YamlDocument.read(file);
         if (root.isPresent()) {
             if (!(root.get() instanceof MappingNode mapping)) {
                 throw new ConfigurationException(
                         at(root.get()).describe() + ": the file is not a mapping of settings");
             }
-            collect("", "", mapping, catalogue, assigned);
+            collect("", "", mapping, schema, assigned);
         }
         return assigned;
     }
 
     /**
-     * Adds what a mapping assigns.
+     * Adds the settings that a mapping assigns.
      *
-     * @param shown what precedes the keys in messages: empty, or {@code sharing.rules[2].}
-     * @param prefix what precedes the keys in the catalogue: empty, or {@code backlog.}
+     * @param shown the prefix of keys in messages: empty, or {@code sharing.rules[2].}
+     * @param prefix the prefix of keys in the schema: empty, or {@code backlog.}
      */
     private void collect(
             String shown,
             String prefix,
             MappingNode mapping,
-            Catalogue catalogue,
-            Map<Setting<?>, Raw> assigned)
+            Schema schema,
+            Map<Setting<?>, RawValue> assigned)
             throws ConfigurationException {
         for (NodeTuple tuple : merged(mapping)) {
             ScalarNode name = key(tuple);
             String key = prefix + name.getValue();
-            Setting<?> setting = catalogue.find(key);
+            Setting<?> setting = schema.find(key);
             if (setting != null) {
                 value(setting, shown + key, at(name), tuple.getValueNode())
                         .assignOnce(setting, assigned);
-            } else if (catalogue.isSection(key)) {
-                section(shown, key, name, tuple.getValueNode(), catalogue, assigned);
+            } else if (schema.isSection(key)) {
+                section(shown, key, name, tuple.getValueNode(), schema, assigned);
             } else if (!(shown + key).startsWith(EXTENSION)) {
-                throw ConfigurationException.at(at(name), shown + key, catalogue.unknown(key));
+                throw ConfigurationException.at(at(name), shown + key, schema.unknown(key));
             }
         }
     }
@@ -139,7 +139,7 @@ final class YamlFile {
     /** A mapping counts as a short line, so that a list of empty ones is bounded too. */
     private void count(Node node) throws ConfigurationException {
         expanded += node instanceof ScalarNode scalar ? scalar.getValue().length() + 1 : 16;
-        if (expanded > MAX_EXPANDED_MEBIBYTES * Quantities.MIB) {
+        if (expanded > MAX_EXPANDED_MEBIBYTES * NumericTypes.MIB) {
             throw new ConfigurationException(
                     file
                             + ": with its aliases expanded, the file exceeds the limit of "
@@ -153,21 +153,21 @@ final class YamlFile {
             String key,
             ScalarNode name,
             Node value,
-            Catalogue catalogue,
-            Map<Setting<?>, Raw> assigned)
+            Schema schema,
+            Map<Setting<?>, RawValue> assigned)
             throws ConfigurationException {
         if (value instanceof MappingNode mapping) {
-            collect(shown, key + ".", mapping, catalogue, assigned);
-        } else if (!isEmpty(value)) { // a section whose lines are all comments says nothing
+            collect(shown, key + ".", mapping, schema, assigned);
+        } else if (!isEmpty(value)) { // a section with only comments is empty
             throw ConfigurationException.at(
                     at(name), shown + key, "is a section with settings below it, not a value");
         }
     }
 
-    private Raw value(Setting<?> setting, String shown, Origin origin, Node node)
+    private RawValue value(Setting<?> setting, String shown, Origin origin, Node node)
             throws ConfigurationException {
         count(node);
-        if (setting.kind() instanceof EntryList list) {
+        if (setting.type() instanceof EntryListType list) {
             return table(list, shown, origin, node);
         }
         if (isNull(node)) {
@@ -175,14 +175,14 @@ final class YamlFile {
                     setting,
                     shown,
                     origin,
-                    setting.kind() instanceof TopicFilterText
+                    setting.type() instanceof TopicFilterType
                             ? "has no value (an unquoted # begins a comment)"
                             : "has no value");
         }
         return switch (node) {
-            case ScalarNode scalar -> new Raw.Scalar(shown, scalar.getValue(), origin);
-            case SequenceNode sequence when setting.kind().list() ->
-                    new Raw.Scalar(shown, joined(setting, shown, sequence), origin);
+            case ScalarNode scalar -> new RawValue.Scalar(shown, scalar.getValue(), origin);
+            case SequenceNode sequence when setting.type().list() ->
+                    new RawValue.Scalar(shown, joined(setting, shown, sequence), origin);
             case SequenceNode sequence -> throw wrongType(setting, shown, origin, "is a list");
             default -> throw wrongType(setting, shown, origin, "is a mapping");
         };
@@ -198,14 +198,14 @@ final class YamlFile {
             count(item);
             items.add(scalar.getValue());
         }
-        return String.join(setting.kind().separator(), items);
+        return String.join(setting.type().separator(), items);
     }
 
-    private Raw table(EntryList list, String shown, Origin origin, Node node)
+    private RawValue table(EntryListType list, String shown, Origin origin, Node node)
             throws ConfigurationException {
-        List<Raw.Entry> entries = new ArrayList<>();
+        List<RawValue.Entry> entries = new ArrayList<>();
         if (isEmpty(node)) {
-            return new Raw.Table(shown, entries, origin);
+            return new RawValue.Table(shown, entries, origin);
         }
         if (!(node instanceof SequenceNode sequence)) {
             throw ConfigurationException.at(
@@ -218,17 +218,17 @@ final class YamlFile {
                 throw ConfigurationException.at(
                         at(item), name, "is not a mapping; allowed: " + list.allowed());
             }
-            Map<Setting<?>, Raw> assigned = new LinkedHashMap<>();
+            Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
             collect(name + ".", "", mapping, list.entry(), assigned);
-            entries.add(new Raw.Entry(name, at(item), assigned));
+            entries.add(new RawValue.Entry(name, at(item), assigned));
         }
-        return new Raw.Table(shown, entries, origin);
+        return new RawValue.Table(shown, entries, origin);
     }
 
     private static ConfigurationException wrongType(
             Setting<?> setting, String shown, Origin origin, String problem) {
         return ConfigurationException.at(
-                origin, shown, problem + "; allowed: " + setting.kind().allowed());
+                origin, shown, problem + "; allowed: " + setting.type().allowed());
     }
 
     private static boolean isNull(Node node) {

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** Writes values as YAML. */
 public final class YamlText {
-    /** Text that means itself wherever it stands, and is not the word for nothing. */
+    /** Text that needs no quotes in any position, and is not {@code null}. */
     private static final Pattern PLAIN = Pattern.compile("(?!(?i:null)$)[A-Za-z0-9/][\\w./%-]*");
 
     private YamlText() {}

@@ -326,7 +326,7 @@ class GroupsOverHttpTest {
                         + " allowed: a size from 1KiB to 1024GiB (plain number: bytes; KiB, MiB,"
                         + " GiB)",
                 "{\"strategi\":\"sticky\"}|strategi: unknown setting; did you mean strategy?",
-                "{\"backlog\":5}|backlog: holds settings and is none itself; allowed:"
+                "{\"backlog\":5}|backlog: is a section, not a setting; allowed:"
                         + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
                         + " backlog.overflow, backlog.high-water, backlog.slow-limit",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",

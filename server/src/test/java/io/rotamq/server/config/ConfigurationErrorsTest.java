@@ -47,7 +47,7 @@ class ConfigurationErrorsTest {
                         + " drop_oldest, drop_newest",
                 "sharing.initial-pick|any|\"any\" is not one of the allowed values; allowed:"
                         + " random, local, hash_clientid, hash_topic",
-                "sharing.key|topic-level:0|\"topic-level:0\" names no level of a topic; allowed:"
+                "sharing.key|topic-level:0|\"topic-level:0\" is not a valid topic level; allowed:"
                         + " topic, topic-level:N with N from 1, client-id, user-property:NAME",
                 "tls.versions|TLSv1.1|\"TLSv1.1\" is not one of the allowed values; allowed: a list"
                         + " of TLSv1.2, TLSv1.3",

@@ -8,7 +8,7 @@ final class ReferencePage {
             """
             # Configuration
 
-            <!-- Generated from the table of settings. After a change there, write it anew with
+            <!-- Generated from the settings in server.config. After changing one, regenerate this page with
                  mvn -pl server -am test -Dtest=ReferencePageTest -Dsurefire.failIfNoSpecifiedTests=false -Dreference.write
                  from the root of the source. -->
 
@@ -21,7 +21,7 @@ final class ReferencePage {
             | command line | `--set mqtt.port=1884`; `--data DIR` for `node.data` |
 
             `rotamq config check FILE` validates a file. `rotamq config show`, with the options of `start`, shows every value and its
-            origin. An error gives exit status 2 and one message with the place, the key, the value and what is allowed. A valid value
+            origin. An error gives exit status 2 and one message with the origin, the key, the value and what is allowed. A valid value
             that probably means something else, such as a limit of 0 or a path with `~`, gets a warning.
 
             ## Syntax
@@ -44,14 +44,19 @@ final class ReferencePage {
             are aliases of `sharing.enabled`, `sharing.default-strategy` and `sharing.initial-pick`.
 
             An unknown variable that begins with `ROTAMQ_` is an error. Exempt are the launcher's `ROTAMQ_HOME`, `ROTAMQ_JAVA_HOME` and
-            `ROTAMQ_JAVA_OPTS`, and the variables that Kubernetes sets for any Service.
+            `ROTAMQ_JAVA_OPTS`, the commands' `ROTAMQ_TOKEN`, and the variables that Kubernetes sets for any Service.
 
             ## Reloading
 
-            SIGHUP makes a node read its file again and apply `security.*`, `log.level` and `sharing.*` except `sharing.enabled`. It also
-            reads the users file and the certificates again. If any of these files is bad, nothing changes and the log says why.
-            Rules set with `rotamq groups set` stay in force. Any other changed setting, including a certificate's path, gets a warning
-            and takes effect at the next restart.
+            SIGHUP makes a node read its file again and apply:
+
+            - `security.*`, except `security.filter-deliveries`
+            - `sharing.*`, except `sharing.enabled`; rules set with `rotamq groups set` stay in force
+            - `admin.tokens-file`
+            - `log.level`
+
+            It also reads the users file and the certificates again. If any of these files is invalid, nothing changes and the log says
+            why. Any other changed setting, including a certificate's path, gets a warning and takes effect at the next restart.
             """;
 
     private ReferencePage() {}
@@ -71,7 +76,7 @@ final class ReferencePage {
     }
 
     private static void appendEntries(Setting<?> setting, StringBuilder page) {
-        if (setting.kind() instanceof EntryList list) {
+        if (setting.type() instanceof EntryListType list) {
             page.append("\nEach entry of `").append(setting.key()).append("` has\n\n");
             page.append("| key | default | allowed | meaning |\n|---|---|---|---|\n");
             for (Map.Entry<String, Setting<?>> each : list.entry().settings().entrySet()) {
@@ -85,23 +90,23 @@ final class ReferencePage {
         String standard =
                 fallback == null ? code(setting.defaultText()) : "as " + code(fallback.key());
         String allowed =
-                setting.kind() instanceof EntryList
+                setting.type() instanceof EntryListType
                         ? "a list, see below"
-                        : setting.kind().allowed();
+                        : setting.type().allowed();
         return cells(key, standard, allowed, setting.doc());
     }
 
-    /** An option that the broker has as a whole too is described there. */
+    /** An option that also exists broker-wide is described only once. */
     private static String entryRow(String key, Setting<?> setting) {
         Setting<?> general = setting.fallback() == null ? setting : setting.fallback();
         if (Settings.ALL.contains(general)) {
-            return cells(key, "as " + code(general.key()), "as there", "As there.");
+            return cells(key, "as " + code(general.key()), "the same", "Overrides that setting.");
         }
         String standard =
                 setting.equals(SecuritySettings.ACL_TOPIC)
                         ? "required"
                         : code(setting.defaultText());
-        return cells(key, standard, setting.kind().allowed(), setting.doc());
+        return cells(key, standard, setting.type().allowed(), setting.doc());
     }
 
     private static String cells(String key, String standard, String allowed, String doc) {

@@ -39,6 +39,7 @@ class ReferencePageTest {
         Path file = Configurations.write(directory, uncommented);
         Files.createFile(directory.resolve("server.pem"));
         Files.createFile(directory.resolve("server.key"));
+        Files.createFile(directory.resolve("tokens"));
 
         LoadedConfiguration sample = ConfigurationReader.read(file, Map.of(), List.of());
         Configuration defaults = Configurations.of();

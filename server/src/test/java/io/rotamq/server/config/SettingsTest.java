@@ -181,7 +181,7 @@ class SettingsTest {
     @Test
     void eachCanBeSetAndThenMakesADifference() throws Exception {
         assertThat(OTHER_VALUES.keySet())
-                .containsExactlyInAnyOrderElementsOf(Settings.CATALOGUE.settings().keySet());
+                .containsExactlyInAnyOrderElementsOf(Settings.SCHEMA.settings().keySet());
         Files.createFile(directory.resolve("some.pem"));
         Files.createFile(directory.resolve("other.pem"));
         for (Map.Entry<String, String> other : OTHER_VALUES.entrySet()) {

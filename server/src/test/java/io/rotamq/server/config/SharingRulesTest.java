@@ -106,7 +106,7 @@ class SharingRulesTest {
         RoutingKey read = sharing("sharing.key: " + text).defaults().choice().key();
 
         assertThat(read).hasToString(key);
-        assertThat(GroupOptions.KEY.kind().show(read)).isEqualTo(text);
+        assertThat(GroupOptions.KEY.type().show(read)).isEqualTo(text);
     }
 
     @ParameterizedTest

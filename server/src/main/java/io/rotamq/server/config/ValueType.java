@@ -3,18 +3,18 @@ package io.rotamq.server.config;
 import java.nio.file.Path;
 
 /**
- * The type of a setting's value: how its text is read, what is allowed, how it is shown. One
- * instance serves the reader, the messages and the reference page, so that they cannot disagree.
+ * The type of a setting's value: how it is parsed, described and shown. The parser, error messages
+ * and the reference page use the same instance, so they cannot disagree.
  */
-interface Kind<T> {
+interface ValueType<T> {
 
     /**
-     * Reads the text of one value.
+     * Parses one value.
      *
-     * @param base the directory from which a relative path counts
-     * @throws BadValue when the text is not allowed
+     * @param base the directory against which a relative path is resolved
+     * @throws InvalidValue if the text is invalid
      */
-    T parse(String text, Path base) throws BadValue;
+    T parse(String text, Path base) throws InvalidValue;
 
     /** What is allowed, as a phrase: {@code a whole number from 0 to 65535}. */
     String allowed();
@@ -24,7 +24,7 @@ interface Kind<T> {
         return value.toString();
     }
 
-    /** The value as it stands in a configuration file. */
+    /** The value as YAML. */
     default String yaml(T value) {
         return YamlText.scalar(show(value));
     }
@@ -37,7 +37,7 @@ interface Kind<T> {
         return false;
     }
 
-    /** What joins the items of a YAML list for {@link #parse}. */
+    /** The string that joins the items of a YAML list for {@link #parse}. */
     default String separator() {
         return ",";
     }
@@ -47,11 +47,11 @@ interface Kind<T> {
         return false;
     }
 
-    /** The text is not allowed. Stackless; {@link Values} turns it into the operator's message. */
-    final class BadValue extends Exception {
+    /** Invalid text. Stackless; {@link Values} adds the origin and the key. */
+    final class InvalidValue extends Exception {
         private static final long serialVersionUID = 1L;
 
-        BadValue(String problem) {
+        InvalidValue(String problem) {
             super(problem, null, false, false);
         }
     }

@@ -3,8 +3,8 @@ package io.rotamq.server.config;
 import java.util.List;
 import java.util.Map;
 
-/** What somebody assigned to a setting, not yet judged. */
-sealed interface Raw {
+/** The unparsed value assigned to a setting. */
+sealed interface RawValue {
 
     /** The key as messages show it: {@code mqtt.port}, {@code sharing.rules[2].share}. */
     String key();
@@ -12,9 +12,9 @@ sealed interface Raw {
     Origin origin();
 
     /** Adds this assignment, unless the same source has assigned the setting already. */
-    default void assignOnce(Setting<?> setting, Map<Setting<?>, Raw> assigned)
+    default void assignOnce(Setting<?> setting, Map<Setting<?>, RawValue> assigned)
             throws ConfigurationException {
-        Raw earlier = assigned.put(setting, this);
+        RawValue earlier = assigned.put(setting, this);
         if (earlier != null) {
             throw ConfigurationException.at(
                     origin(), key(), "set twice, first at " + earlier.origin().describe());
@@ -22,10 +22,10 @@ sealed interface Raw {
     }
 
     /** The text of one value. */
-    record Scalar(String key, String text, Origin origin) implements Raw {}
+    record Scalar(String key, String text, Origin origin) implements RawValue {}
 
     /** The entries of a list of mappings, such as {@code sharing.rules}; only a file has them. */
-    record Table(String key, List<Entry> entries, Origin origin) implements Raw {
+    record Table(String key, List<Entry> entries, Origin origin) implements RawValue {
         public Table {
             entries = List.copyOf(entries);
         }
@@ -34,9 +34,9 @@ sealed interface Raw {
     /**
      * One entry of a table.
      *
-     * @param name how messages call it: {@code sharing.rules[2]}, counted from 1
+     * @param name its name in messages: {@code sharing.rules[2]}, counted from 1
      */
-    record Entry(String name, Origin origin, Map<Setting<?>, Raw> assigned) {
+    record Entry(String name, Origin origin, Map<Setting<?>, RawValue> assigned) {
         public Entry {
             assigned = Map.copyOf(assigned);
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules that are set while the broker runs, before and behind those of the file. */
-class RunningRulesTest {
+class RuntimeRulesTest {
     private static final Glob A = new Glob("a*");
     private static final Glob ANY = Glob.ANY;
 
@@ -144,7 +144,7 @@ class RunningRulesTest {
     void doNotTakePatternsThatNoClientCanMatch(String pattern) {
         assertThatThrownBy(() -> SharingRule.running(Map.of("filter", pattern)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("the pattern is no MQTT text");
+                .hasMessageContaining("the pattern is not a valid MQTT string");
     }
 
     /** As in a cluster, where others set them. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class QuantitiesTest {
+class NumericTypesTest {
     private static final Path HERE = Path.of("");
 
     @ParameterizedTest
@@ -23,7 +23,7 @@ class QuantitiesTest {
     })
     void readsSizesAndShowsThemInTheLargestUnitThatFits(String text, long bytes, String shown)
             throws Exception {
-        Kind<Long> size = Quantities.size(0, Long.MAX_VALUE);
+        ValueType<Long> size = NumericTypes.size(0, Long.MAX_VALUE);
 
         assertThat(size.parse(text, HERE)).isEqualTo(bytes);
         assertThat(size.show(bytes)).isEqualTo(shown);
@@ -40,7 +40,7 @@ class QuantitiesTest {
     })
     void readsDurationsAndShowsThemInTheLargestUnitThatFits(String text, long millis, String shown)
             throws Exception {
-        Kind<Duration> span = Quantities.span(Duration.ZERO, Duration.ofDays(10));
+        ValueType<Duration> span = NumericTypes.duration(Duration.ZERO, Duration.ofDays(10));
 
         assertThat(span.parse(text, HERE)).isEqualTo(Duration.ofMillis(millis));
         assertThat(span.show(Duration.ofMillis(millis))).isEqualTo(shown);
@@ -50,8 +50,8 @@ class QuantitiesTest {
     void takesAShareOfTheHeapWithinTheRange() throws Exception {
         long heap = Runtime.getRuntime().maxMemory();
 
-        assertThat(Quantities.sizeOrShareOfHeap(0, Long.MAX_VALUE).parse("25%", HERE))
+        assertThat(NumericTypes.sizeOrShareOfHeap(0, Long.MAX_VALUE).parse("25%", HERE))
                 .isCloseTo(heap / 4, org.assertj.core.data.Percentage.withPercentage(1));
-        assertThat(Quantities.sizeOrShareOfHeap(0, 10).parse("25%", HERE)).isEqualTo(10);
+        assertThat(NumericTypes.sizeOrShareOfHeap(0, 10).parse("25%", HERE)).isEqualTo(10);
     }
 }

@@ -1,6 +1,6 @@
 package io.rotamq.server.config;
 
-import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.config.ValueType.InvalidValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -8,15 +8,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The type of a setting that is an ordered list of entries with settings of their own. */
-record EntryList(Catalogue entry) implements Kind<List<Raw.Entry>> {
+/** The type of a list setting whose entries have their own keys, such as {@code security.acl}. */
+record EntryListType(Schema entry) implements ValueType<List<RawValue.Entry>> {
 
     @Override
-    public List<Raw.Entry> parse(String text, Path base) throws BadValue {
+    public List<RawValue.Entry> parse(String text, Path base) throws InvalidValue {
         if (text.isEmpty()) {
             return List.of();
         }
-        throw new BadValue("can be set in a configuration file only");
+        throw new InvalidValue("can be set in a configuration file only");
     }
 
     @Override
@@ -25,31 +25,32 @@ record EntryList(Catalogue entry) implements Kind<List<Raw.Entry>> {
     }
 
     @Override
-    public String show(List<Raw.Entry> value) {
+    public String show(List<RawValue.Entry> value) {
         return value.stream().map(this::entry).collect(Collectors.joining(", ", "[", "]"));
     }
 
     @Override
-    public String yaml(List<Raw.Entry> value) {
+    public String yaml(List<RawValue.Entry> value) {
         return show(value);
     }
 
-    private String entry(Raw.Entry each) {
+    private String entry(RawValue.Entry each) {
         return entry.settings().entrySet().stream()
                 .filter(known -> each.assigned().containsKey(known.getValue()))
                 .map(known -> known.getKey() + ": " + text(known.getValue(), each))
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    private static String text(Setting<?> setting, Raw.Entry entry) {
-        Kind<?> kind = setting.kind();
+    private static String text(Setting<?> setting, RawValue.Entry entry) {
+        ValueType<?> type = setting.type();
         return switch (Objects.requireNonNull(entry.assigned().get(setting))) {
-            case Raw.Table table -> ((EntryList) kind).show(table.entries());
-            case Raw.Scalar scalar when kind.list() ->
-                    Stream.of(scalar.text().split(Pattern.quote(kind.separator()), -1))
+            case RawValue.Table table -> ((EntryListType) type).show(table.entries());
+            case RawValue.Scalar scalar when type.list() ->
+                    Stream.of(scalar.text().split(Pattern.quote(type.separator()), -1))
                             .map(YamlText::scalar)
                             .collect(Collectors.joining(", ", "[", "]"));
-            case Raw.Scalar scalar -> YamlText.scalar(kind.secret() ? "******" : scalar.text());
+            case RawValue.Scalar scalar ->
+                    YamlText.scalar(type.secret() ? "******" : scalar.text());
         };
     }
 }

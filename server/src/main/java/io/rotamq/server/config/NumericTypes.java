@@ -1,8 +1,8 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Kinds.quoted;
+import static io.rotamq.server.config.ValueTypes.quoted;
 
-import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.config.ValueType.InvalidValue;
 import io.rotamq.server.text.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The types of value that are numbers with a range: counts, ports, sizes, durations, shares. */
-final class Quantities {
+/** The numeric value types, each with a range: counts, ports, sizes and durations. */
+final class NumericTypes {
     static final long KIB = 1024;
     static final long MIB = 1024 * KIB;
     static final long GIB = 1024 * MIB;
@@ -20,45 +20,45 @@ final class Quantities {
     private static final Map<String, Long> SIZE_UNITS = sizeUnits();
     private static final Map<String, Long> TIME_UNITS = timeUnits();
 
-    private Quantities() {}
+    private NumericTypes() {}
 
-    static Kind<Integer> whole(int min, int max) {
-        return new Whole(min, max);
+    static ValueType<Integer> integer(int min, int max) {
+        return new IntegerType(min, max);
     }
 
     /** A port to listen on; 0 lets the system pick a free one. */
-    static Kind<Integer> port() {
-        return new Whole(0, 65_535);
+    static ValueType<Integer> port() {
+        return new IntegerType(0, 65_535);
     }
 
     /** A size in bytes: {@code 65536}, {@code 64KiB}. */
-    static Kind<Long> size(long min, long max) {
+    static ValueType<Long> size(long min, long max) {
         return new Size(min, max, false);
     }
 
     /** A size in bytes, or a percentage of the heap: {@code 40%}. */
-    static Kind<Long> sizeOrShareOfHeap(long min, long max) {
+    static ValueType<Long> sizeOrShareOfHeap(long min, long max) {
         return new Size(min, max, true);
     }
 
-    /** A duration of whole milliseconds; a plain number counts seconds. */
-    static Kind<Duration> span(Duration min, Duration max) {
-        return new Span(min, max);
+    /** A duration in whole milliseconds; a plain number means seconds. */
+    static ValueType<Duration> duration(Duration min, Duration max) {
+        return new DurationType(min, max);
     }
 
     /**
      * A whole number of seconds, which may also be written as a duration: {@code 60}, {@code 1m}.
      */
-    static Kind<Integer> seconds(int min, int max) {
+    static ValueType<Integer> seconds(int min, int max) {
         return new Seconds(min, max);
     }
 
-    private record Seconds(int min, int max) implements Kind<Integer> {
+    private record Seconds(int min, int max) implements ValueType<Integer> {
         @Override
-        public Integer parse(String text, Path base) throws BadValue {
+        public Integer parse(String text, Path base) throws InvalidValue {
             long millis = inRange(text, read(Numbers::millis, text), min * 1000L, max * 1000L);
             if (millis % 1000 != 0) {
-                throw new BadValue(quoted(text) + " is not a whole number of seconds");
+                throw new InvalidValue(quoted(text) + " is not a whole number of seconds");
             }
             return (int) (millis / 1000);
         }
@@ -69,9 +69,9 @@ final class Quantities {
         }
     }
 
-    private record Whole(int min, int max) implements Kind<Integer> {
+    private record IntegerType(int min, int max) implements ValueType<Integer> {
         @Override
-        public Integer parse(String text, Path base) throws BadValue {
+        public Integer parse(String text, Path base) throws InvalidValue {
             return (int) inRange(text, read(Numbers::whole, text), min, max);
         }
 
@@ -81,9 +81,9 @@ final class Quantities {
         }
     }
 
-    private record Size(long min, long max, boolean ofHeap) implements Kind<Long> {
+    private record Size(long min, long max, boolean ofHeap) implements ValueType<Long> {
         @Override
-        public Long parse(String text, Path base) throws BadValue {
+        public Long parse(String text, Path base) throws InvalidValue {
             if (ofHeap && text.contains("%")) {
                 return shareOfHeap(text, read(Numbers::percent, text).doubleValue());
             }
@@ -91,9 +91,9 @@ final class Quantities {
         }
 
         /** The heap is that of this process, so the default follows the machine it runs on. */
-        private long shareOfHeap(String text, double percent) throws BadValue {
+        private long shareOfHeap(String text, double percent) throws InvalidValue {
             if (percent < 1 || percent > 90) {
-                throw new BadValue(text + " is out of range");
+                throw new InvalidValue(text + " is out of range");
             }
             long onePercent = Runtime.getRuntime().maxMemory() / 100;
             return Math.clamp((long) (onePercent * percent), min, max);
@@ -116,9 +116,9 @@ final class Quantities {
         }
     }
 
-    private record Span(Duration min, Duration max) implements Kind<Duration> {
+    private record DurationType(Duration min, Duration max) implements ValueType<Duration> {
         @Override
-        public Duration parse(String text, Path base) throws BadValue {
+        public Duration parse(String text, Path base) throws InvalidValue {
             BigInteger millis = read(Numbers::millis, text);
             return Duration.ofMillis(inRange(text, millis, min.toMillis(), max.toMillis()));
         }
@@ -142,17 +142,18 @@ final class Quantities {
         T parse(String text) throws Numbers.Malformed;
     }
 
-    private static <T> T read(Parser<T> parser, String text) throws BadValue {
+    private static <T> T read(Parser<T> parser, String text) throws InvalidValue {
         try {
             return parser.parse(text);
         } catch (Numbers.Malformed e) {
-            throw new BadValue(String.valueOf(e.getMessage()));
+            throw new InvalidValue(String.valueOf(e.getMessage()));
         }
     }
 
-    private static long inRange(String text, BigInteger value, long min, long max) throws BadValue {
+    private static long inRange(String text, BigInteger value, long min, long max)
+            throws InvalidValue {
         if (value.bitLength() >= Long.SIZE || value.longValue() < min || value.longValue() > max) {
-            throw new BadValue(Tokens.strip(text) + " is out of range");
+            throw new InvalidValue(Tokens.strip(text) + " is out of range");
         }
         return value.longValue();
     }

@@ -13,69 +13,69 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What no value can be judged for by itself: settings that need each other, files that must be. */
-final class Consistency {
+/** Checks that settings agree with each other, and that the files they name are readable. */
+final class ConsistencyCheck {
     private final Configuration configuration;
     private final Values values;
 
-    private Consistency(Configuration configuration, Values values) {
+    private ConsistencyCheck(Configuration configuration, Values values) {
         this.configuration = configuration;
         this.values = values;
     }
 
     static void check(Configuration configuration, Values values) throws ConfigurationException {
-        Consistency consistency = new Consistency(configuration, values);
+        ConsistencyCheck consistency = new ConsistencyCheck(configuration, values);
         consistency.portsDiffer();
         consistency.tlsIsComplete();
         consistency.adminFilesExist();
-        consistency.strangersAreMeant();
+        consistency.anonymousAccessIsExplicit();
         consistency.fileIsReadable(SecuritySettings.USERS_FILE);
         consistency.fileIsReadable(JwtSettings.JWKS_FILE);
     }
 
-    /** A listener with the settings that place it. */
-    private record Place(
+    /** A listener and the settings of its address. */
+    private record Endpoint(
             Listener listener, boolean tls, Setting<String> host, Setting<Integer> port) {}
 
-    private Stream<Place> forClients() {
+    private Stream<Endpoint> clientListeners() {
         Listeners all = configuration.listeners();
         return Stream.of(
-                        new Place(all.mqtt(), false, Listeners.MQTT_HOST, Listeners.MQTT_PORT),
-                        new Place(all.tls(), true, Listeners.TLS_HOST, Listeners.TLS_PORT),
-                        new Place(
+                        new Endpoint(all.mqtt(), false, Listeners.MQTT_HOST, Listeners.MQTT_PORT),
+                        new Endpoint(all.tls(), true, Listeners.TLS_HOST, Listeners.TLS_PORT),
+                        new Endpoint(
                                 all.websocket(),
                                 false,
                                 Listeners.WEBSOCKET_HOST,
                                 Listeners.WEBSOCKET_PORT),
-                        new Place(all.wss(), true, Listeners.WSS_HOST, Listeners.WSS_PORT))
-                .filter(place -> place.listener().enabled());
+                        new Endpoint(all.wss(), true, Listeners.WSS_HOST, Listeners.WSS_PORT))
+                .filter(endpoint -> endpoint.listener().enabled());
     }
 
-    private Stream<Place> allListeners() {
-        Place admin =
-                new Place(configuration.admin(), false, AdminSettings.HOST, AdminSettings.PORT);
+    private Stream<Endpoint> allListeners() {
+        Endpoint admin =
+                new Endpoint(configuration.admin(), false, AdminSettings.HOST, AdminSettings.PORT);
         return admin.listener().enabled()
-                ? Stream.concat(forClients(), Stream.of(admin))
-                : forClients();
+                ? Stream.concat(clientListeners(), Stream.of(admin))
+                : clientListeners();
     }
 
     private void portsDiffer() throws ConfigurationException {
         Map<Integer, Setting<Integer>> taken = new HashMap<>();
-        for (Place place : allListeners().toList()) {
-            Setting<Integer> other = taken.put(place.listener().port(), place.port());
-            if (other != null && place.listener().port() != 0) {
-                throw conflictOfPorts(place.port(), other);
+        for (Endpoint endpoint : allListeners().toList()) {
+            Setting<Integer> other = taken.put(endpoint.listener().port(), endpoint.port());
+            if (other != null && endpoint.listener().port() != 0) {
+                throw portConflict(endpoint.port(), other);
             }
         }
     }
 
-    /** The one that somebody set is at fault, not the one that has its default. */
-    private ConfigurationException conflictOfPorts(Setting<Integer> one, Setting<Integer> other) {
+    /** Reports the port that was set explicitly, not the one that has its default. */
+    private ConfigurationException portConflict(Setting<Integer> one, Setting<Integer> other) {
         boolean first = values.isSet(one);
-        Setting<Integer> blamed = first ? one : other;
-        Setting<Integer> innocent = first ? other : one;
+        Setting<Integer> reported = first ? one : other;
+        Setting<Integer> conflicting = first ? other : one;
         return values.conflict(
-                blamed, values.get(blamed) + " is the port of " + innocent.key() + " too");
+                reported, values.get(reported) + " is the port of " + conflicting.key() + " too");
     }
 
     private void tlsIsComplete() throws ConfigurationException {
@@ -85,24 +85,24 @@ final class Consistency {
         }
         Setting<Boolean> reason =
                 all.tls().enabled() ? Listeners.TLS_ENABLED : Listeners.WSS_ENABLED;
-        needs(reason, "true", TlsSettings.CERTIFICATE);
-        needs(reason, "true", TlsSettings.PRIVATE_KEY);
+        requireFile(reason, "true", TlsSettings.CERTIFICATE);
+        requireFile(reason, "true", TlsSettings.PRIVATE_KEY);
         ClientCertificate asked = configuration.tls().clientCertificate();
         if (asked != ClientCertificate.NONE) {
             Setting<ClientCertificate> setting = TlsSettings.CLIENT_CERTIFICATE;
-            needs(setting, setting.kind().show(asked), TlsSettings.CLIENT_CA);
+            requireFile(setting, setting.type().show(asked), TlsSettings.CLIENT_CA);
         }
     }
 
     private void adminFilesExist() throws ConfigurationException {
         fileIsReadable(AdminSettings.TOKENS_FILE);
         if (values.get(AdminSettings.TLS)) {
-            needs(AdminSettings.TLS, "true", AdminSettings.CERTIFICATE);
-            needs(AdminSettings.TLS, "true", AdminSettings.PRIVATE_KEY);
+            requireFile(AdminSettings.TLS, "true", AdminSettings.CERTIFICATE);
+            requireFile(AdminSettings.TLS, "true", AdminSettings.PRIVATE_KEY);
         }
     }
 
-    private void needs(Setting<?> reason, String value, Setting<Optional<Path>> file)
+    private void requireFile(Setting<?> reason, String value, Setting<Optional<Path>> file)
             throws ConfigurationException {
         if (values.get(file).isEmpty()) {
             throw values.conflict(reason, "is " + value + ", but " + file.key() + " is not set");
@@ -113,14 +113,14 @@ final class Consistency {
     private void fileIsReadable(Setting<Optional<Path>> setting) throws ConfigurationException {
         Optional<Path> file = values.get(setting);
         if (file.isPresent() && !Files.isRegularFile(file.get())) {
-            throw values.conflict(setting, whyNoFile(file.get(), values.text(setting)));
+            throw values.conflict(setting, fileProblem(file.get(), values.text(setting)));
         }
         if (file.isPresent() && !Files.isReadable(file.get())) {
             throw values.conflict(setting, "no permission to read " + file.get());
         }
     }
 
-    private static String whyNoFile(Path file, String typed) {
+    private static String fileProblem(Path file, String typed) {
         try {
             boolean directory = Files.readAttributes(file, BasicFileAttributes.class).isDirectory();
             return file + (directory ? " is a directory" : " is not a regular file");
@@ -131,8 +131,8 @@ final class Consistency {
         }
     }
 
-    /** Nobody opens a broker to the network by accident. */
-    private void strangersAreMeant() throws ConfigurationException {
+    /** Listening beyond loopback without authentication must be allowed explicitly. */
+    private void anonymousAccessIsExplicit() throws ConfigurationException {
         SecuritySettings security = configuration.security();
         boolean certificates =
                 security.certificateLogin()
@@ -146,21 +146,21 @@ final class Consistency {
                     "is false, but there are neither users (security.users-file) nor client"
                             + " certificates: nobody could connect");
         }
-        for (Place place : forClients().toList()) {
-            boolean known = place.tls() && certificates;
-            if (!known && !place.listener().isLoopback()) {
-                throw open(place);
+        for (Endpoint endpoint : clientListeners().toList()) {
+            boolean authenticated = endpoint.tls() && certificates;
+            if (!authenticated && !endpoint.listener().isLoopback()) {
+                throw unauthenticated(endpoint);
             }
         }
     }
 
-    private ConfigurationException open(Place place) {
-        Setting<String> general = place.host().fallback();
-        Setting<String> blamed =
-                general == null || values.isSet(place.host()) ? place.host() : general;
+    private ConfigurationException unauthenticated(Endpoint endpoint) {
+        Setting<String> general = endpoint.host().fallback();
+        Setting<String> reported =
+                general == null || values.isSet(endpoint.host()) ? endpoint.host() : general;
         return values.conflict(
-                blamed,
-                place.listener().host()
+                reported,
+                endpoint.listener().host()
                         + " is not a loopback address, and without users everybody could connect;"
                         + " set security.users-file, or security.allow-anonymous: true if that is"
                         + " meant");

@@ -5,19 +5,19 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Finds what somebody may have meant by a name that is not known. */
-final class NearMiss {
-    private static final int MOST = 3;
+/** Suggests known names for a misspelt one. */
+final class Suggestions {
+    private static final int MAX_SUGGESTIONS = 3;
 
-    private NearMiss() {}
+    private Suggestions() {}
 
-    /** {@code "; did you mean mqtt.port?"}, or nothing when no name is near. */
+    /** {@code "; did you mean mqtt.port?"}, or empty if no name is similar. */
     static String suggestion(String name, Collection<String> known) {
-        List<String> near = near(name, known);
-        return near.isEmpty() ? "" : "; did you mean " + String.join(" or ", near) + "?";
+        List<String> similar = similar(name, known);
+        return similar.isEmpty() ? "" : "; did you mean " + String.join(" or ", similar) + "?";
     }
 
-    private static List<String> near(String name, Collection<String> known) {
+    private static List<String> similar(String name, Collection<String> known) {
         String wanted = Tokens.fold(Tokens.abbreviate(name));
         int tolerance = Math.max(1, wanted.length() / 5);
         record Candidate(String name, int distance) {}
@@ -26,23 +26,23 @@ final class NearMiss {
                         .map(key -> new Candidate(key, distance(wanted, Tokens.fold(key))))
                         .sorted(Comparator.comparingInt(Candidate::distance))
                         .toList();
-        List<String> near =
+        List<String> similar =
                 candidates.stream()
                         .filter(candidate -> candidate.distance() <= tolerance)
-                        .limit(MOST)
+                        .limit(MAX_SUGGESTIONS)
                         .map(Candidate::name)
                         .toList();
-        return near.isEmpty() ? sameLastPart(wanted, known) : near;
+        return similar.isEmpty() ? sameLastPart(wanted, known) : similar;
     }
 
-    /** Somebody who writes {@code port} or {@code mqtt.backlog.max-bytes} has the section wrong. */
+    /** Finds the key in another section, as for {@code port} or {@code mqtt.backlog.max-bytes}. */
     private static List<String> sameLastPart(String wanted, Collection<String> known) {
         return known.stream()
                 .filter(
                         key ->
                                 Tokens.fold(key.substring(key.lastIndexOf('.') + 1))
                                         .equals(lastPart(wanted)))
-                .limit(MOST)
+                .limit(MAX_SUGGESTIONS)
                 .toList();
     }
 
@@ -50,7 +50,7 @@ final class NearMiss {
         return plain.substring(plain.lastIndexOf('.') + 1);
     }
 
-    /** The number of characters to insert, remove, replace or swap with their neighbour. */
+    /** The edit distance: insertions, deletions, substitutions and adjacent transpositions. */
     private static int distance(String a, String b) {
         int[] beforeLast = new int[b.length() + 1];
         int[] last = new int[b.length() + 1];

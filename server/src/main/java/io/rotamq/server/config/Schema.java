@@ -10,25 +10,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that may be written at one place: in the file, or in an entry of a list in it. Case,
- * hyphens and underscores in a key make no difference.
+ * The keys allowed in the file, or in one entry of a list. Case, hyphens and underscores in a key
+ * are ignored.
  */
-final class Catalogue {
+final class Schema {
     private final Map<String, Setting<?>> byKey = new LinkedHashMap<>();
     private final Map<String, Setting<?>> byFoldedKey = new LinkedHashMap<>();
     private final Map<String, Setting<?>> aliases = new LinkedHashMap<>();
 
-    private Catalogue() {}
+    private Schema() {}
 
-    static Catalogue of(List<Setting<?>> settings) {
+    static Schema of(List<Setting<?>> settings) {
         return of(settings, Setting::key);
     }
 
-    /**
-     * The keys of an entry of a list. What is an option of the whole broker too is written there
-     * without the prefix that the list already says.
-     */
-    static Catalogue ofEntry(String prefix, List<Setting<?>> settings) {
+    /** The keys of a list entry. Broker-wide settings are written there without {@code prefix}. */
+    static Schema ofEntry(String prefix, List<Setting<?>> settings) {
         return of(
                 settings,
                 setting -> {
@@ -37,23 +34,23 @@ final class Catalogue {
                 });
     }
 
-    private static Catalogue of(List<Setting<?>> settings, Function<Setting<?>, String> key) {
-        Catalogue catalogue = new Catalogue();
+    private static Schema of(List<Setting<?>> settings, Function<Setting<?>, String> key) {
+        Schema schema = new Schema();
         for (Setting<?> setting : settings) {
-            catalogue.byKey.put(key.apply(setting), setting);
-            if (catalogue.byFoldedKey.put(Tokens.fold(key.apply(setting)), setting) != null) {
+            schema.byKey.put(key.apply(setting), setting);
+            if (schema.byFoldedKey.put(Tokens.fold(key.apply(setting)), setting) != null) {
                 throw new IllegalStateException("two settings named " + key.apply(setting));
             }
         }
-        return catalogue;
+        return schema;
     }
 
-    /** With further keys for some of the settings. */
-    static Catalogue withAliases(List<Setting<?>> settings, Map<String, Setting<?>> aliases) {
-        Catalogue catalogue = of(settings);
-        catalogue.aliases.putAll(aliases);
-        aliases.forEach((key, setting) -> catalogue.byFoldedKey.put(Tokens.fold(key), setting));
-        return catalogue;
+    /** With alternative keys for some of the settings. */
+    static Schema withAliases(List<Setting<?>> settings, Map<String, Setting<?>> aliases) {
+        Schema schema = of(settings);
+        schema.aliases.putAll(aliases);
+        aliases.forEach((key, setting) -> schema.byFoldedKey.put(Tokens.fold(key), setting));
+        return schema;
     }
 
     Map<String, Setting<?>> aliases() {
@@ -64,7 +61,7 @@ final class Catalogue {
         return byFoldedKey.get(Tokens.fold(key));
     }
 
-    /** Whether settings lie below that key. */
+    /** Whether the key is the parent of other settings. */
     boolean isSection(String key) {
         String prefix = Tokens.fold(key) + ".";
         return byFoldedKey.keySet().stream().anyMatch(known -> known.startsWith(prefix));
@@ -74,14 +71,14 @@ final class Catalogue {
         return byKey;
     }
 
-    /** What to tell about a key that nobody knows: the fact, and what may have been meant. */
+    /** The error message for an unknown key, with suggestions. */
     String unknown(String key) {
         if (isSection(key)) {
-            return "holds settings and is none itself; allowed: " + String.join(", ", below(key));
+            return "is a section, not a setting; allowed: " + String.join(", ", below(key));
         }
         Set<String> known = new LinkedHashSet<>(byKey.keySet());
         byKey.keySet().forEach(each -> addSections(each, known));
-        return "unknown setting" + NearMiss.suggestion(key, known);
+        return "unknown setting" + Suggestions.suggestion(key, known);
     }
 
     private List<String> below(String section) {

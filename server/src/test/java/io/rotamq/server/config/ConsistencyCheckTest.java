@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings that need each other. */
-class ConsistencyTest {
+class ConsistencyCheckTest {
     @TempDir Path directory;
     private String certificate;
     private String key;

@@ -1,13 +1,13 @@
 package io.rotamq.server.config;
 
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.config.ValueType.InvalidValue;
 import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The routing key of {@code key_shared} as an operator writes it. */
-record RoutingKeyText() implements Kind<RoutingKey> {
+/** The routing key of {@code key_shared} as a setting. */
+record RoutingKeyType() implements ValueType<RoutingKey> {
     private static final String TOPIC = "topic";
     private static final String CLIENT_ID = "client-id";
     private static final String LEVEL = "topic-level:";
@@ -19,7 +19,7 @@ record RoutingKeyText() implements Kind<RoutingKey> {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,5}");
 
     @Override
-    public RoutingKey parse(String text, Path base) throws BadValue {
+    public RoutingKey parse(String text, Path base) throws InvalidValue {
         int colon = text.indexOf(':');
         String keyword = Tokens.fold(colon < 0 ? text : text.substring(0, colon + 1));
         String argument = text.substring(colon + 1);
@@ -35,13 +35,13 @@ record RoutingKeyText() implements Kind<RoutingKey> {
         if (keyword.equals(Tokens.fold(PROPERTY)) && !argument.isEmpty()) {
             return new RoutingKey.UserProperty(argument);
         }
-        throw new BadValue(Kinds.quoted(text) + " is not a routing key");
+        throw new InvalidValue(ValueTypes.quoted(text) + " is not a routing key");
     }
 
-    private static int level(String text, String number) throws BadValue {
+    private static int level(String text, String number) throws InvalidValue {
         int level = NUMBER.matcher(number).matches() ? Integer.parseInt(number) : 0;
         if (level < 1 || level > MAXIMUM_LEVEL) {
-            throw new BadValue(Kinds.quoted(text) + " names no level of a topic");
+            throw new InvalidValue(ValueTypes.quoted(text) + " is not a valid topic level");
         }
         return level;
     }

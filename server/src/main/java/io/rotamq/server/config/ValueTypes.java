@@ -1,6 +1,6 @@
 package io.rotamq.server.config;
 
-import io.rotamq.server.config.Kind.BadValue;
+import io.rotamq.server.config.ValueType.InvalidValue;
 import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,71 +15,72 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The types of value that are not quantities: words, names, files, patterns and lists of them. */
-final class Kinds {
-    private Kinds() {}
+/** The non-numeric value types: keywords, text, paths, patterns and lists of them. */
+final class ValueTypes {
+    private ValueTypes() {}
 
-    static Kind<Boolean> flag() {
+    static ValueType<Boolean> flag() {
         return new Flag();
     }
 
-    /** Any text, also none. */
-    static Kind<String> text() {
+    /** Any text, including the empty string. */
+    static ValueType<String> text() {
         return new Text(false);
     }
 
     /** Text of comma-separated items, which a file may also give as a list. */
-    static Kind<String> commaSeparated() {
+    static ValueType<String> commaSeparated() {
         return new Text(true);
     }
 
     /** Text that is never shown. */
-    static Kind<String> secret() {
+    static ValueType<String> secret() {
         return new Secret();
     }
 
     /** A host name or an address to listen on. */
-    static Kind<String> host() {
-        return new HostText();
+    static ValueType<String> host() {
+        return new HostType();
     }
 
     /** The path of an HTTP request. */
-    static Kind<String> urlPath() {
+    static ValueType<String> urlPath() {
         return new Matching("a path that begins with /", Pattern.compile("/[^\\s?#]*"));
     }
 
-    static <E extends Enum<E>> Kind<E> choice(Class<E> type) {
+    static <E extends Enum<E>> ValueType<E> choice(Class<E> type) {
         return new Choice<>(List.of(type.getEnumConstants()));
     }
 
     /** One or more of the constants, separated by commas. */
-    static <E extends Enum<E>> Kind<List<E>> choices(Class<E> type) {
+    static <E extends Enum<E>> ValueType<List<E>> choices(Class<E> type) {
         return new Choices<>(new Choice<>(List.of(type.getEnumConstants())));
     }
 
-    static Kind<Path> directory() {
+    static ValueType<Path> directory() {
         return new Directory();
     }
 
-    /** A file, or nothing. */
-    static Kind<Optional<Path>> file() {
+    /** An optional file. */
+    static ValueType<Optional<Path>> file() {
         return new OptionalFile();
     }
 
-    /** A regular expression, or nothing. */
-    static Kind<Optional<Pattern>> regex() {
+    /** An optional regular expression. */
+    static ValueType<Optional<Pattern>> regex() {
         return new OptionalRegex();
     }
 
-    static Kind<Glob> glob() {
-        return new GlobText();
+    static ValueType<Glob> glob() {
+        return new GlobType();
     }
 
-    private record Flag() implements Kind<Boolean> {
+    private record Flag() implements ValueType<Boolean> {
         @Override
-        public Boolean parse(String text, Path base) throws BadValue {
+        public Boolean parse(String text, Path base) throws InvalidValue {
             return Tokens.bool(text)
-                    .orElseThrow(() -> new BadValue(quoted(text) + " is neither true nor false"));
+                    .orElseThrow(
+                            () -> new InvalidValue(quoted(text) + " is neither true nor false"));
         }
 
         @Override
@@ -88,7 +89,7 @@ final class Kinds {
         }
     }
 
-    private record Text(boolean list) implements Kind<String> {
+    private record Text(boolean list) implements ValueType<String> {
         @Override
         public String parse(String text, Path base) {
             return text;
@@ -100,7 +101,7 @@ final class Kinds {
         }
     }
 
-    private record Secret() implements Kind<String> {
+    private record Secret() implements ValueType<String> {
         @Override
         public String parse(String text, Path base) {
             return text;
@@ -122,25 +123,25 @@ final class Kinds {
         }
     }
 
-    private record Matching(String allowed, Pattern pattern) implements Kind<String> {
+    private record Matching(String allowed, Pattern pattern) implements ValueType<String> {
         @Override
-        public String parse(String text, Path base) throws BadValue {
+        public String parse(String text, Path base) throws InvalidValue {
             String token = Tokens.unquote(text);
             if (!pattern.matcher(token).matches()) {
-                throw new BadValue(quoted(text) + " is not " + allowed);
+                throw new InvalidValue(quoted(text) + " is not " + allowed);
             }
             return token;
         }
     }
 
-    private record Choice<E extends Enum<E>>(List<E> constants) implements Kind<E> {
+    private record Choice<E extends Enum<E>>(List<E> constants) implements ValueType<E> {
         private static final Map<String, String> SYNONYMS =
                 Map.of(
                         "warning", "warn", "tls1.2", "tlsv1.2", "tls1.3", "tlsv1.3", "1.2",
                         "tlsv1.2", "1.3", "tlsv1.3");
 
         @Override
-        public E parse(String text, Path base) throws BadValue {
+        public E parse(String text, Path base) throws InvalidValue {
             String word = Tokens.fold(text);
             String flag = Tokens.bool(text).map(String::valueOf).orElse(word);
             for (E constant : constants) {
@@ -149,7 +150,7 @@ final class Kinds {
                     return constant;
                 }
             }
-            throw new BadValue(quoted(text) + " is not one of the allowed values");
+            throw new InvalidValue(quoted(text) + " is not one of the allowed values");
         }
 
         @Override
@@ -159,15 +160,15 @@ final class Kinds {
 
         @Override
         public String show(E value) {
-            return value instanceof Spelled spelled
+            return value instanceof Keyword spelled
                     ? spelled.spelling()
                     : value.name().toLowerCase(Locale.ROOT);
         }
     }
 
-    private record Choices<E extends Enum<E>>(Choice<E> choice) implements Kind<List<E>> {
+    private record Choices<E extends Enum<E>>(Choice<E> choice) implements ValueType<List<E>> {
         @Override
-        public List<E> parse(String text, Path base) throws BadValue {
+        public List<E> parse(String text, Path base) throws InvalidValue {
             Stream.Builder<E> chosen = Stream.builder();
             for (String item : text.split(",", -1)) {
                 chosen.add(choice.parse(item.strip(), base));
@@ -191,12 +192,14 @@ final class Kinds {
         }
     }
 
-    private record Directory() implements Kind<Path> {
+    private record Directory() implements ValueType<Path> {
         @Override
-        public Path parse(String text, Path base) throws BadValue {
+        public Path parse(String text, Path base) throws InvalidValue {
             return resolve(text, base)
                     .orElseThrow(
-                            () -> new BadValue(quoted(text) + " is not the path of a directory"));
+                            () ->
+                                    new InvalidValue(
+                                            quoted(text) + " is not the path of a directory"));
         }
 
         @Override
@@ -205,9 +208,9 @@ final class Kinds {
         }
     }
 
-    private record OptionalFile() implements Kind<Optional<Path>> {
+    private record OptionalFile() implements ValueType<Optional<Path>> {
         @Override
-        public Optional<Path> parse(String text, Path base) throws BadValue {
+        public Optional<Path> parse(String text, Path base) throws InvalidValue {
             if (text.isEmpty()) {
                 return Optional.empty();
             }
@@ -215,7 +218,7 @@ final class Kinds {
                     resolve(text, base)
                             .orElseThrow(
                                     () ->
-                                            new BadValue(
+                                            new InvalidValue(
                                                     quoted(text) + " is not the path of a file")));
         }
 
@@ -230,13 +233,13 @@ final class Kinds {
         }
     }
 
-    private record OptionalRegex() implements Kind<Optional<Pattern>> {
+    private record OptionalRegex() implements ValueType<Optional<Pattern>> {
         @Override
-        public Optional<Pattern> parse(String text, Path base) throws BadValue {
+        public Optional<Pattern> parse(String text, Path base) throws InvalidValue {
             try {
                 return text.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(text));
             } catch (PatternSyntaxException e) {
-                throw new BadValue(
+                throw new InvalidValue(
                         quoted(text) + " is not a regular expression: " + e.getDescription());
             }
         }
@@ -252,14 +255,15 @@ final class Kinds {
         }
     }
 
-    private record GlobText() implements Kind<Glob> {
+    private record GlobType() implements ValueType<Glob> {
         @Override
-        public Glob parse(String text, Path base) throws BadValue {
+        public Glob parse(String text, Path base) throws InvalidValue {
             if (text.isEmpty()) {
-                throw new BadValue("the pattern is empty and would match nothing");
+                throw new InvalidValue("the pattern is empty and would match nothing");
             }
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(text) || text.indexOf('\0') >= 0) {
-                throw new BadValue("the pattern is no MQTT text and would match nothing");
+                throw new InvalidValue(
+                        "the pattern is not a valid MQTT string and would match nothing");
             }
             return new Glob(text);
         }
@@ -275,8 +279,8 @@ final class Kinds {
         }
     }
 
-    /** An enumeration whose words are not its lower-case names. */
-    interface Spelled {
+    /** An enum whose keywords differ from its lower-case names. */
+    interface Keyword {
         String spelling();
     }
 

@@ -1,16 +1,16 @@
 package io.rotamq.server.config;
 
-import static io.rotamq.server.config.Kinds.quoted;
+import static io.rotamq.server.config.ValueTypes.quoted;
 
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.nio.file.Path;
 
 /** A topic filter, kept as text because placeholders in it are filled in for each client. */
-record TopicFilterText() implements Kind<String> {
+record TopicFilterType() implements ValueType<String> {
     @Override
-    public String parse(String text, Path base) throws BadValue {
+    public String parse(String text, Path base) throws InvalidValue {
         if (TopicFilter.parse(text) == null) {
-            throw new BadValue(quoted(text) + " is not a topic filter");
+            throw new InvalidValue(quoted(text) + " is not a topic filter");
         }
         return text;
     }
