@@ -17,6 +17,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,13 +26,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The classes and members that one module links to in another, one per line: {@code Class}, {@code
- * Class member:descriptor}, or {@code Class requires methods} for a type that is implemented there.
+ * The classes and members that one module links to in another, and the worker library's public API.
+ * One per line: {@code Class}, {@code Class member:descriptor}, {@code Class extends Supertype}, or
+ * {@code Class requires methods} for a type that is implemented elsewhere.
  */
 final class JavaApi {
     private static final String REQUIRES = "requires";
+    private static final String EXTENDS = "extends";
+    private static final String WORKER_LIBRARY = "Lio/rotamq/worker/";
 
     private final Set<String> lines = new TreeSet<>();
+    private final Set<Class<?>> usedTypes = new HashSet<>();
     private String ownPrefix = "";
 
     private JavaApi() {}
@@ -44,6 +49,7 @@ final class JavaApi {
                 api.scanJar(jar);
             }
         }
+        api.usedTypes.forEach(api::supertypes);
         return api.lines;
     }
 
@@ -56,6 +62,10 @@ final class JavaApi {
         }
         if (words.contains(REQUIRES)) {
             return abstractMethods(type).allMatch(words::contains);
+        }
+        if (words.contains(EXTENDS)) {
+            Class<?> supertype = load(words.getLast());
+            return supertype != null && supertype.isAssignableFrom(type);
         }
         return words.size() == 1 || members(type).anyMatch(words.get(1)::equals);
     }
@@ -71,7 +81,11 @@ final class JavaApi {
     }
 
     private void scan(ClassModel model) {
-        model.interfaces().forEach(type -> foreign(type.asSymbol()).ifPresent(this::implemented));
+        if (ownPrefix.equals(WORKER_LIBRARY)) {
+            offeredToUsers(load(model.thisClass().asInternalName().replace('/', '.')));
+        }
+        Stream.concat(model.superclass().stream(), model.interfaces().stream())
+                .forEach(type -> foreign(type.asSymbol()).ifPresent(this::implemented));
         for (PoolEntry entry : model.constantPool()) {
             switch (entry) {
                 case ClassEntry type -> foreign(type.asSymbol()).ifPresent(this::used);
@@ -91,8 +105,34 @@ final class JavaApi {
         }
     }
 
+    private void offeredToUsers(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getEnclosingClass()) {
+            if (!Modifier.isPublic(each.getModifiers())) {
+                return;
+            }
+        }
+        used(type);
+        Stream.<Executable[]>of(type.getConstructors(), type.getMethods())
+                .flatMap(Stream::of)
+                .filter(member -> member.getDeclaringClass().getName().startsWith("io.rotamq."))
+                .forEach(member -> add(type, signature(member)));
+        if (type.isInterface() && !type.isSealed()) {
+            implemented(type);
+        }
+    }
+
+    /** A caller may pass a type wherever one of its supertypes is expected. */
+    private void supertypes(Class<?> type) {
+        Stream.concat(
+                        usedTypes.stream(),
+                        Stream.of(AutoCloseable.class, Exception.class, RuntimeException.class))
+                .filter(supertype -> !supertype.equals(type) && supertype.isAssignableFrom(type))
+                .forEach(supertype -> add(type, EXTENDS + " " + supertype.getName()));
+    }
+
     /** The use of a constant is inlined and leaves only its class, so all of them count. */
     private void used(Class<?> type) {
+        usedTypes.add(type);
         lines.add(type.getName());
         Stream.of(type.getFields())
                 .filter(field -> Modifier.isStatic(field.getModifiers()))
@@ -126,7 +166,8 @@ final class JavaApi {
     }
 
     private static Class<?> load(String name) {
-        return Class.forName(JavaApi.class.getModule(), name);
+        Class<?> sameModule = name.startsWith("java.") ? Object.class : JavaApi.class;
+        return Class.forName(sameModule.getModule(), name);
     }
 
     private static Stream<String> abstractMethods(Class<?> type) {
