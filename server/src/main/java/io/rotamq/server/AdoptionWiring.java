@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Puts an adopted node together as {@link Broker} does its own, with this node's settings. */
+/** Assembles an adopted node as {@link Broker} assembles its own, with this node's settings. */
 final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
     private static final Duration STOP = Duration.ofSeconds(5);
 

@@ -17,12 +17,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that hold in the whole cluster, in the words of the configuration. Any thread; whoever
- * changes something waits for etcd, a few seconds at most.
+ * The cluster-wide runtime rules in etcd, as {@link SharingRule}s. Thread-safe; a change blocks
+ * until etcd answers or times out.
  */
 final class AgreedRules {
-    /** etcd's own bounds are shorter. */
-    private static final long PATIENCE_SECONDS = 20;
+    /** Longer than the etcd client's own timeouts. */
+    private static final long TIMEOUT_SECONDS = 20;
 
     private final Rulebook book;
     private final String node;
@@ -33,16 +33,18 @@ final class AgreedRules {
     }
 
     /**
-     * All of them, the oldest first.
+     * The cluster's rules, oldest first.
      *
-     * @param strange what this version does not understand, each with the reason
+     * @param errors a message for each rule that this version cannot parse
      */
-    record Understood(List<SharingRule> rules, List<String> strange) {}
+    record Parsed(List<SharingRule> rules, List<String> errors) {}
 
-    /** The rules that this node has stored, and who is told that there are others. */
-    void begin(List<SharingRule> earlier, Runnable hearer) {
+    /**
+     * Starts from this node's stored rules, and runs {@code onChange} when the cluster's change.
+     */
+    void begin(List<SharingRule> stored, Runnable onChange) {
         book.begin(
-                earlier.stream()
+                stored.stream()
                         .map(
                                 rule ->
                                         new Rule(
@@ -50,17 +52,17 @@ final class AgreedRules {
                                                 rule.filter().pattern(),
                                                 rule.texts()))
                         .toList(),
-                hearer);
+                onChange);
     }
 
-    /** Null while etcd was not heard of. */
-    @Nullable Understood rules() {
+    /** Null until etcd has answered. */
+    @Nullable Parsed rules() {
         List<Rule> all = book.rules();
         if (all == null) {
             return null;
         }
         List<SharingRule> rules = new ArrayList<>();
-        List<String> strange = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (Rule each : all) {
             Map<String, String> texts = new LinkedHashMap<>(each.texts());
             texts.put("share", each.share());
@@ -68,16 +70,16 @@ final class AgreedRules {
             try {
                 rules.add(SharingRule.running(texts));
             } catch (ConfigurationException e) {
-                strange.add(
+                errors.add(
                         "the rule for share %s and filter %s does not hold on this node: %s"
                                 .formatted(each.share(), each.filter(), e.getMessage()));
             }
         }
-        return new Understood(rules, strange);
+        return new Parsed(rules, errors);
     }
 
     /**
-     * @param merged whether what such a rule says now, and this one does not, stays
+     * @param merged whether to keep the existing rule's options that this one does not set
      */
     void set(SharingRule rule, boolean merged) throws NoAgreement {
         change(
@@ -103,12 +105,12 @@ final class AgreedRules {
         book.change(share.pattern(), filter.pattern(), change, outcome);
         String problem;
         try {
-            return outcome.changed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return outcome.changed.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             problem = cause == null ? e.toString() : String.valueOf(cause.getMessage());
         } catch (TimeoutException e) {
-            problem = unknown("no answer within " + PATIENCE_SECONDS + " s");
+            problem = unknown("no answer within " + TIMEOUT_SECONDS + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             problem = unknown("interrupted");
@@ -122,7 +124,7 @@ final class AgreedRules {
                 .formatted(node, reason);
     }
 
-    /** Told on etcd's thread. */
+    /** Completed on the etcd client's thread. */
     private final class Outcome implements Rulebook.Changed {
         final CompletableFuture<Boolean> changed = new CompletableFuture<>();
 

@@ -44,13 +44,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The whole broker, put together by hand. Read {@link #start} from top to bottom for what there is
- * and in which order it comes up, and {@link #stop} for the way down.
+ * The composition root. {@link #start} creates and starts every subsystem, and {@link #stop} shuts
+ * them down; both read in order from top to bottom.
  */
 public final class Broker implements RunningBroker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    /** How long each step of an orderly stop may take. */
+    /** The timeout of each step of a graceful stop. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(20);
@@ -84,12 +84,12 @@ public final class Broker implements RunningBroker {
         this.data = data;
     }
 
-    /** Starts a broker for those whom the configuration lets in. */
+    /** Starts a broker with the configured authentication and ACL. */
     public static Broker start(Configuration configuration) throws StartException {
         return start(configuration, RocksDbStore::open);
     }
 
-    /** The same with a store that somebody else opens. */
+    /** The same, with a custom way to open the store. */
     public static Broker start(Configuration configuration, StoreOpener opener)
             throws StartException {
         try {
@@ -103,7 +103,7 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    /** The same with other answers to who may connect and do what. */
+    /** The same, with a custom authenticator and authorizer. */
     public static Broker start(
             Configuration configuration, Authenticator authenticator, Authorizer authorizer)
             throws StartException {
@@ -154,13 +154,13 @@ public final class Broker implements RunningBroker {
         Broker broker = new Broker(node, loops, data, membership, events);
         broker.admin = admin;
         try {
-            // First the rules: by them what is recovered holds keys and keeps turns.
+            // The rules come first: recovered groups need their strategy and offline policy.
             LiveSharing sharing = broker.sharing(configuration);
             broker.sharing = sharing;
             StreamService streams = broker.openStreams(configuration);
             broker.recover();
             loops.start(node, security.preparation());
-            broker.settle();
+            broker.awaitRecoveryTasks();
 
             if (membership != null) {
                 membership.join(node);
@@ -183,8 +183,8 @@ public final class Broker implements RunningBroker {
 
     private static @Nullable ClusterMembership membership(Configuration configuration)
             throws StartException {
-        String packed = Broker.class.getPackage().getImplementationVersion();
-        return ClusterMembership.open(configuration, packed == null ? "development" : packed);
+        String version = Broker.class.getPackage().getImplementationVersion();
+        return ClusterMembership.open(configuration, version == null ? "development" : version);
     }
 
     private static @Nullable DataStore data(
@@ -247,16 +247,15 @@ public final class Broker implements RunningBroker {
         return admin == null ? List.of() : admin.routes();
     }
 
-    /** The core, for those in the same process. */
+    /** The core, for callers in the same process. */
     public Node node() {
         return node;
     }
 
     /**
-     * In this order: nobody new comes in; wills are published that nothing could stop any more;
-     * clients are told and their connections closed; in a cluster sessions go to other nodes; what
-     * is left to store is handed over; threads end; the store is closed. Metrics are served to the
-     * end.
+     * In order: stops accepting connections, publishes the wills that can no longer be cancelled,
+     * disconnects the clients, migrates sessions to other nodes, flushes pending writes, stops the
+     * threads and closes the store. Metrics are served until the threads have stopped.
      */
     @Override
     public void stop() {
@@ -277,7 +276,7 @@ public final class Broker implements RunningBroker {
             }
             node.streams().stop();
             onEachShard(Shard::publishWills);
-            onEachShard(shard -> {}); // what the wills caused on other shards is done
+            onEachShard(shard -> {}); // lets other shards deliver those wills
             onEachShard(Shard::disconnectAll);
         }
         if (open != null && !open.awaitClosed(STEP)) {
@@ -288,7 +287,7 @@ public final class Broker implements RunningBroker {
             streamLifecycle.close();
         }
         if (loops.areStarted()) {
-            onEachShard(Shard::flush); // what the ends of the connections left to write, too
+            onEachShard(Shard::flush); // includes the writes caused by the disconnects
         }
         if (adminService != null) {
             adminService.stop();
@@ -307,11 +306,12 @@ public final class Broker implements RunningBroker {
         events.close();
     }
 
-    /** Sessions and backlogs go to the other nodes of the cluster, for as long as that gets on. */
+    /** Migrates sessions and backlogs to other nodes, for as long as that makes progress. */
     private void handOver() {
         HandOverProgress progress = new HandOverProgress(STEP, System::nanoTime);
         while (!isFenced() && !hasHandedOver()) {
-            if (!progress.goesOn(node.sessions(), node.memoryUsed() + node.sessionMemoryUsed())) {
+            if (!progress.shouldContinue(
+                    node.sessions(), node.memoryUsed() + node.sessionMemoryUsed())) {
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
@@ -335,21 +335,20 @@ public final class Broker implements RunningBroker {
         return done.get() == node.shards();
     }
 
-    /** What is published before the subscriptions of other nodes are known would miss them. */
+    /** A publish would miss the subscriptions of other nodes until their routes are known. */
     private void awaitRoutes() {
         Cluster cluster = Objects.requireNonNull(node.cluster());
         long begun = System.nanoTime();
         while (!cluster.hasHeard()) {
             if (System.nanoTime() - begun > STEP.toNanos()) {
-                LOG.warn(
-                        "etcd has not told of the other nodes yet: no client gets in until it has");
+                LOG.warn("etcd has not listed the other nodes yet: no client gets in until it has");
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
     }
 
-    /** With the rules that were set while earlier processes ran. */
+    /** Includes the stored runtime rules. */
     private LiveSharing sharing(Configuration configuration) throws StartException {
         SharingRules configured = configuration.sharing().rules();
         return data == null
@@ -378,10 +377,10 @@ public final class Broker implements RunningBroker {
     }
 
     /**
-     * Waits for what the recovery left to the shards, and what that causes on others: when the
-     * first client connects, groups have all that their members gave back, in its order.
+     * Waits for the tasks that recovery queued on the shards, and for those that they send to other
+     * shards. Returned messages are then back in their groups, in order, before a client connects.
      */
-    private void settle() {
+    private void awaitRecoveryTasks() {
         if (data != null) {
             onEachShard(shard -> {});
             onEachShard(shard -> {});
@@ -404,7 +403,7 @@ public final class Broker implements RunningBroker {
         listening = List.copyOf(bound);
     }
 
-    /** Runs a step on all shards at once and waits for all of them, within bounds. */
+    /** Runs a step on all shards in parallel and waits for them, with a timeout. */
     private void onEachShard(Consumer<Shard> step) {
         CountDownLatch done = new CountDownLatch(node.shards());
         for (int i = 0; i < node.shards(); i++) {
@@ -424,7 +423,7 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    /** Half of the cores unless configured: kernel, compiler and collector need theirs too. */
+    /** Half of the cores unless configured: the kernel, JIT and GC need the rest. */
     private static int shards(Configuration configuration) {
         int configured = configuration.node().shards();
         int half = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);

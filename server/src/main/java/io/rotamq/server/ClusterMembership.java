@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What makes this node one of several: etcd, and the link to the others. */
+/** Opens and closes this node's etcd registry and cluster link, and reports their status. */
 final class ClusterMembership implements Membership, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration ETCD_CALL = Duration.ofSeconds(2);
@@ -63,7 +63,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     /**
-     * The membership of a configuration, if there shall be one. Connects with nobody yet.
+     * Binds the link's port without connecting to anything; null if clustering is disabled.
      *
      * @throws StartException when the link cannot listen, or a certificate cannot be read
      */
@@ -242,7 +242,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         return ports;
     }
 
-    /** The node that takes part from now on. */
+    /** Joins the cluster with this node. */
     void join(Node joining) {
         node = joining;
         Objects.requireNonNull(joining.cluster()).beyond(ClusterMembership::warn);
@@ -429,7 +429,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         sink.counter("rotamq_cluster_" + name + "_total", help, value);
     }
 
-    /** The others learn at once that this node is gone. */
+    /** Revokes the lease, so that peers see at once that this node has left. */
     @Override
     public void close() {
         registry.close();

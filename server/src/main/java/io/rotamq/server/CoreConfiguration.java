@@ -7,7 +7,7 @@ import io.rotamq.server.config.ProtocolSettings;
 import io.rotamq.server.config.SessionSettings;
 import io.rotamq.server.config.SubscriptionSettings.Overlap;
 
-/** Translates what an operator configured into what the core asks for. */
+/** Maps the configuration to the core's settings. */
 final class CoreConfiguration {
     private CoreConfiguration() {}
 

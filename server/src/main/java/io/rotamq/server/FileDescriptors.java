@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Divides the process's file descriptors, so that clients cannot take those that the store needs:
- * RocksDB fails for good when it cannot open a file.
+ * RocksDB fails permanently when it cannot open a file.
  *
  * @param limit of the process ({@code ulimit -n})
  * @param open when this was measured
@@ -22,7 +22,7 @@ record FileDescriptors(long limit, long open) {
     private static final int REPLICAS = 160;
 
     /** RocksDB's own minimum. */
-    private static final int FEWEST_STORE_FILES = 20;
+    private static final int MIN_STORE_FILES = 20;
 
     static FileDescriptors ofProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
@@ -34,7 +34,7 @@ record FileDescriptors(long limit, long open) {
 
     /** Table files that the store may keep open. */
     int storeFiles() {
-        return Math.clamp(limit / 8, FEWEST_STORE_FILES, StorageSettings.OPEN_FILES);
+        return Math.clamp(limit / 8, MIN_STORE_FILES, StorageSettings.OPEN_FILES);
     }
 
     /** What remains for client connections; at least 1. */

@@ -6,62 +6,62 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says once a second how far a node that stops is with handing over, and whether to wait for more.
- * Used by the thread that stops it.
+ * Logs the progress of a stopping node's hand-over once a second, and decides when to give up.
+ * Owned by the stopping thread.
  */
 final class HandOverProgress {
     private static final Logger LOG = LoggerFactory.getLogger(HandOverProgress.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    /** A stop may take a minute, and the store has to be closed in it. */
-    private static final long LONGEST = 45 * SECOND;
+    /** Leaves time to close the store within a service manager's one-minute stop timeout. */
+    private static final long MAX_DURATION = 45 * SECOND;
 
-    private final Duration patience;
-    private int fewest = Integer.MAX_VALUE;
+    private final Duration stallTimeout;
+    private int minSessions = Integer.MAX_VALUE;
     private final LongSupplier nanos;
-    private final long begun;
-    private long least = Long.MAX_VALUE;
-    private long advanced;
-    private long told;
+    private final long start;
+    private long minBytes = Long.MAX_VALUE;
+    private long lastProgress;
+    private long lastLogged;
 
     /**
-     * @param patience how long nothing may go
+     * @param stallTimeout how long the hand-over may make no progress
      */
-    HandOverProgress(Duration patience, LongSupplier nanos) {
-        this.patience = patience;
+    HandOverProgress(Duration stallTimeout, LongSupplier nanos) {
+        this.stallTimeout = stallTimeout;
         this.nanos = nanos;
-        begun = nanos.getAsLong();
-        told = begun;
+        start = nanos.getAsLong();
+        lastLogged = start;
     }
 
     /**
-     * Whether fewer sessions or bytes have been left, lately.
+     * Whether the remaining sessions or bytes have decreased within the stall timeout.
      *
      * @param left bytes of sessions and messages that are still here
      */
-    boolean goesOn(int sessions, long left) {
+    boolean shouldContinue(int sessions, long left) {
         long now = nanos.getAsLong();
-        if (sessions < fewest || left < least) {
-            fewest = Math.min(fewest, sessions);
-            least = left;
-            advanced = now;
+        if (sessions < minSessions || left < minBytes) {
+            minSessions = Math.min(minSessions, sessions);
+            minBytes = left;
+            lastProgress = now;
         }
-        if (now - advanced > patience.toNanos() || now - begun > LONGEST) {
+        if (now - lastProgress > stallTimeout.toNanos() || now - start > MAX_DURATION) {
             LOG.warn(
                     "not all went to other nodes in {} s: of {} sessions and {} bytes, what is"
                             + " durable stays in the store and the rest is lost",
-                    (now - begun) / SECOND,
+                    (now - start) / SECOND,
                     sessions,
                     left);
             return false;
         }
-        if (now - told >= SECOND) {
-            told = now;
+        if (now - lastLogged >= SECOND) {
+            lastLogged = now;
             LOG.info(
                     "handing over: {} sessions and {} bytes left after {} s",
                     sessions,
                     left,
-                    (now - begun) / SECOND);
+                    (now - start) / SECOND);
         }
         return true;
     }

@@ -21,25 +21,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The share groups of this node and the rules that they obey. Changes are made one at a time, under
- * the monitor; what is set while running outlives the process if the broker stores anything. On a
- * node of a cluster a change counts when etcd has it; then it holds on all nodes, and what is
- * stored here is what holds after a restart until etcd is reached.
+ * Applies sharing rules to this node's groups. Changes are serialized by the monitor, and runtime
+ * rules are persisted if storage is enabled. In a cluster, a change takes effect on all nodes once
+ * etcd has committed it; the local copy applies after a restart until etcd is reached.
  */
-final class LiveSharing implements Sharing {
+public final class LiveSharing implements Sharing {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSharing.class);
 
     private final Node node;
     private SharingRules configured;
     private final StoredRules stored;
-    private final @Nullable AgreedRules agreed;
+    private final @Nullable AgreedRules clusterRules;
     private volatile SharingRules rules;
-    private volatile List<String> strange = List.of();
+    private volatile List<String> ruleErrors = List.of();
 
-    /** As they lie in the store, the oldest first. */
-    private List<SharingRule> kept = List.of();
+    /** The rules in the local store, oldest first. */
+    private List<SharingRule> persisted = List.of();
 
-    private boolean heard;
+    private boolean synced;
 
     private LiveSharing(Node node, SharingRules configured, StoredRules stored) {
         this.node = node;
@@ -48,67 +47,71 @@ final class LiveSharing implements Sharing {
         this.stored = stored;
         Rulebook book = node.rulebook();
         Cluster cluster = node.cluster();
-        this.agreed =
+        this.clusterRules =
                 book == null || cluster == null
                         ? null
                         : new AgreedRules(book, cluster.ports().node());
     }
 
-    /** With what was set while earlier processes ran; before the shards work. */
-    static LiveSharing restored(Node node, SharingRules configured, StoredRules stored) {
+    /** Applies the configured rules and the stored runtime rules. Call before the shards start. */
+    public static LiveSharing restored(Node node, SharingRules configured, StoredRules stored) {
         LiveSharing sharing = new LiveSharing(node, configured, stored);
         sharing.restore();
         return sharing;
     }
 
     private void restore() {
-        kept = stored.read();
-        SharingRules all = configured.replaced(kept);
+        persisted = stored.read();
+        SharingRules all = configured.replaced(persisted);
         apply(all);
-        if (agreed != null) {
-            agreed.begin(kept, () -> Thread.ofVirtual().name("rotamq-rules").start(this::adopt));
+        if (clusterRules != null) {
+            clusterRules.begin(
+                    persisted,
+                    () -> Thread.ofVirtual().name("rotamq-rules").start(this::applyClusterRules));
         }
     }
 
-    /** Takes over the defaults and rules of a reloaded file; rules set while running stay. */
-    synchronized void reconfigure(SharingRules reloaded) {
+    /** Applies the defaults and rules of a reloaded file, and keeps the runtime rules. */
+    public synchronized void reconfigure(SharingRules reloaded) {
         List<SharingRule> oldestFirst = new ArrayList<>(rules.running().reversed());
         rules.runningDefault().ifPresent(oldestFirst::add);
         configured = reloaded;
         apply(reloaded.replaced(oldestFirst));
     }
 
-    /** What the cluster has agreed on holds here, too. */
-    private synchronized void adopt() {
-        AgreedRules.Understood now = agreed == null ? null : agreed.rules();
+    /** Applies the cluster's current rules and stores a local copy. */
+    private synchronized void applyClusterRules() {
+        AgreedRules.Parsed now = clusterRules == null ? null : clusterRules.rules();
         if (now == null) {
             return;
         }
-        if (!heard) {
-            heard = true;
-            kept.stream().filter(rule -> !now.rules().contains(rule)).forEach(LiveSharing::lost);
+        if (!synced) {
+            synced = true;
+            persisted.stream()
+                    .filter(rule -> !now.rules().contains(rule))
+                    .forEach(LiveSharing::logDropped);
         }
-        if (!now.strange().equals(strange)) {
-            now.strange().forEach(LOG::warn);
-            strange = now.strange();
+        if (!now.errors().equals(ruleErrors)) {
+            now.errors().forEach(LOG::warn);
+            ruleErrors = now.errors();
         }
-        if (now.rules().equals(kept)) {
+        if (now.rules().equals(persisted)) {
             return;
         }
         stored.replace(
-                kept,
+                persisted,
                 now.rules(),
                 failure ->
                         LOG.warn(
                                 "The rules of the cluster are not stored here, so that a restart"
                                         + " begins with older ones until etcd is reached: {}",
                                 failure));
-        kept = now.rules();
-        apply(configured.replaced(kept));
-        LOG.info("{} rules of the cluster hold", kept.size());
+        persisted = now.rules();
+        apply(configured.replaced(persisted));
+        LOG.info("{} rules of the cluster hold", persisted.size());
     }
 
-    private static void lost(SharingRule rule) {
+    private static void logDropped(SharingRule rule) {
         LOG.warn(
                 "Rule for share {} and filter {} holds no longer, for the cluster has other rules:"
                         + " {}",
@@ -142,17 +145,17 @@ final class LiveSharing implements Sharing {
 
     @Override
     public String problem() {
-        return String.join("; ", strange);
+        return String.join("; ", ruleErrors);
     }
 
     @Override
     public void set(SharingRule rule, boolean merged) throws ConfigurationException, NoAgreement {
-        if (agreed == null) {
-            setAlone(rule, merged);
+        if (clusterRules == null) {
+            setStandalone(rule, merged);
         } else {
-            rules.with(rule, merged); // there may be too many
-            agreed.set(rule, merged);
-            adopt();
+            rules.with(rule, merged); // throws if there would be too many
+            clusterRules.set(rule, merged);
+            applyClusterRules();
         }
         LOG.info(
                 "Rule for share {} and filter {} set: {}",
@@ -161,7 +164,7 @@ final class LiveSharing implements Sharing {
                 rule.stated());
     }
 
-    private synchronized void setAlone(SharingRule rule, boolean merged)
+    private synchronized void setStandalone(SharingRule rule, boolean merged)
             throws ConfigurationException {
         SharingRules changed = rules.with(rule, merged);
         stored.put(changed.running(rule.share(), rule.filter()).orElse(rule));
@@ -170,15 +173,17 @@ final class LiveSharing implements Sharing {
 
     @Override
     public boolean reset(Glob share, Glob filter) throws NoAgreement {
-        if (agreed == null ? !resetAlone(share, filter) : !agreed.reset(share, filter)) {
+        if (clusterRules == null
+                ? !resetStandalone(share, filter)
+                : !clusterRules.reset(share, filter)) {
             return false;
         }
-        adopt();
+        applyClusterRules();
         LOG.info("Rule for share {} and filter {} reset", share.pattern(), filter.pattern());
         return true;
     }
 
-    private synchronized boolean resetAlone(Glob share, Glob filter) {
+    private synchronized boolean resetStandalone(Glob share, Glob filter) {
         Optional<SharingRules> without = rules.without(share, filter);
         if (without.isEmpty()) {
             return false;

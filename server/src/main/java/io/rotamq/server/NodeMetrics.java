@@ -18,13 +18,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The core's counters and sizes for {@code /metrics}. */
-final class NodeMetrics implements MetricsSource, HealthCheck {
+public final class NodeMetrics implements MetricsSource, HealthCheck {
     private static final String PREFIX = "rotamq_";
 
     private final Node node;
     private final GroupMetrics perGroup;
 
-    NodeMetrics(Node node) {
+    public NodeMetrics(Node node) {
         this.node = node;
         this.perGroup = new GroupMetrics(node);
     }
@@ -43,7 +43,7 @@ final class NodeMetrics implements MetricsSource, HealthCheck {
                     "Messages given to a member of a share group, by strategy",
                     (double) node.dispatched(strategy),
                     "strategy",
-                    word(strategy));
+                    label(strategy));
         }
         for (DropReason reason : DropReason.values()) {
             sink.counter(
@@ -116,7 +116,7 @@ final class NodeMetrics implements MetricsSource, HealthCheck {
         }
     }
 
-    /** What groups of the same strategy have together: there may be very many groups. */
+    /** Sums by strategy, because there may be too many groups for a series each. */
     private void groups(MetricsSink sink) {
         Map<StrategyName, Sums> byStrategy = new EnumMap<>(StrategyName.class);
         node.forEachGroup(
@@ -125,14 +125,14 @@ final class NodeMetrics implements MetricsSource, HealthCheck {
                                 .computeIfAbsent(
                                         group.settings().choice().strategy(), name -> new Sums())
                                 .add(group));
-        byStrategy.forEach((strategy, sums) -> sums.report(sink, word(strategy)));
+        byStrategy.forEach((strategy, sums) -> sums.report(sink, label(strategy)));
     }
 
-    private static String word(StrategyName strategy) {
+    private static String label(StrategyName strategy) {
         return strategy.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Figures of several groups added up, for one scrape. */
+    /** The totals of several groups in one scrape. */
     private static final class Sums {
         private long members;
         private long waiting;

@@ -11,41 +11,41 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells in the log how far the recovery is: once a second. Owned by the thread that recovers. */
+/** Logs the progress of recovery once a second. Owned by the recovering thread. */
 final class RecoveryProgress implements Progress {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryProgress.class);
     private static final long INTERVAL = 1_000_000_000;
 
     private final Map<Kind, Long> seen = new EnumMap<>(Kind.class);
     private final LongSupplier nanos;
-    private final Consumer<String> teller;
+    private final Consumer<String> log;
     private final long start;
-    private long told;
+    private long lastLogged;
 
     RecoveryProgress() {
         this(System::nanoTime, LOG::info);
     }
 
-    RecoveryProgress(LongSupplier nanos, Consumer<String> teller) {
+    RecoveryProgress(LongSupplier nanos, Consumer<String> log) {
         this.nanos = nanos;
-        this.teller = teller;
+        this.log = log;
         start = nanos.getAsLong();
-        told = start;
+        lastLogged = start;
     }
 
     @Override
     public void seen(Kind kind, long done, long estimate) {
         seen.put(kind, done);
         long now = nanos.getAsLong();
-        if (now - told >= INTERVAL) {
-            told = now;
-            teller.accept(
+        if (now - lastLogged >= INTERVAL) {
+            lastLogged = now;
+            log.accept(
                     "Recovering: %d of about %d %s entries, %d s so far"
                             .formatted(done, estimate, kind.label(), (now - start) / INTERVAL));
         }
     }
 
-    /** What there was: {@code : 3 session, 5 subscription entries}. */
+    /** The totals, such as {@code : 3 session, 5 subscription entries}. */
     String summary() {
         String counts =
                 seen.entrySet().stream()

@@ -11,7 +11,7 @@ public interface RunningBroker {
     List<Endpoint> endpoints();
 
     /**
-     * Stops in order and returns when everything is closed. Called once, from any thread but the
+     * Stops gracefully and returns when everything is closed. Called once, from any thread but the
      * broker's own.
      */
     void stop();
@@ -32,7 +32,7 @@ public interface RunningBroker {
     }
 
     /**
-     * A place where the broker listens.
+     * A listener's address.
      *
      * @param name {@code mqtt}, {@code tls}, {@code websocket}, {@code wss} or {@code admin}
      * @param host as configured

@@ -3,8 +3,8 @@ package io.rotamq.server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker cannot start for a reason that lies outside the program: a port is taken, a file
- * cannot be read. The message is what the operator is shown.
+ * The broker cannot start because of its environment, such as a port in use or an unreadable file.
+ * The message is for the operator.
  */
 public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;

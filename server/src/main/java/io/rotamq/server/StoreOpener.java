@@ -3,7 +3,7 @@ package io.rotamq.server;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 
-/** How a broker gets its store: from its directory, or, in tests, from one whose disk fails. */
+/** Opens a broker's store. Tests substitute one on a failing disk. */
 @FunctionalInterface
 public interface StoreOpener {
     /**

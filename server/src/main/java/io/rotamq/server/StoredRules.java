@@ -21,32 +21,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that were set while running, in the store: one entry each, under its two patterns.
+ * Persists runtime rules: one store entry each, keyed by the rule's two patterns.
  *
  * <pre>
  *     key    length of share (4), share, filter
  *     value  version (1), rank (8), then key and value of each setting: length (4), UTF-8
  * </pre>
  *
- * The rank rises with each change, for the newest rule is asked first. Not safe for several threads
- * at once.
+ * The rank increases with each change, because the newest rule is matched first. Not thread-safe.
  */
-final class StoredRules {
-    /** Of a broker that stores nothing. */
-    static final StoredRules NONE = new StoredRules(null);
+public final class StoredRules {
+    /** For a broker without storage. */
+    public static final StoredRules NONE = new StoredRules(null);
 
     private static final int VERSION = 1;
 
     private final @Nullable Store store;
     private long rank;
 
-    StoredRules(@Nullable Store store) {
+    public StoredRules(@Nullable Store store) {
         this.store = store;
     }
 
     private record Ranked(long rank, SharingRule rule) {}
 
-    /** All of them, the oldest first. */
+    /** The stored rules, oldest first. */
     List<SharingRule> read() {
         if (store == null) {
             return List.of();
@@ -58,7 +57,7 @@ final class StoredRules {
         return all.stream().map(Ranked::rule).toList();
     }
 
-    /** Returns when it is safe. */
+    /** Returns once the rule is committed. */
     void put(SharingRule rule) {
         Batch batch = new Batch();
         put(batch, rule);
@@ -66,9 +65,9 @@ final class StoredRules {
     }
 
     /**
-     * Puts these rules, the oldest first, in place of those before; returns at once.
+     * Replaces the stored rules asynchronously. Both lists are oldest first.
      *
-     * @param failure told if that could not be done, on a thread of the store
+     * @param failure called on a thread of the store if the write fails
      */
     void replace(List<SharingRule> before, List<SharingRule> now, Consumer<String> failure) {
         if (store == null) {
@@ -84,7 +83,7 @@ final class StoredRules {
                 new Store.Commit() {
                     @Override
                     public void committed() {
-                        // What etcd has outlives this process in any case.
+                        // Nothing waits for it: etcd already has the rules.
                     }
 
                     @Override

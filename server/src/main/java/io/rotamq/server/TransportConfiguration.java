@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Translates what an operator configured into listeners. */
+/** Binds the configured listeners. */
 final class TransportConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(TransportConfiguration.class);
 

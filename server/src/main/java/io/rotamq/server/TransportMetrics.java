@@ -6,12 +6,12 @@ import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.TransportCounters;
 
 /** The transport's counters for {@code /metrics}. */
-final class TransportMetrics implements MetricsSource {
+public final class TransportMetrics implements MetricsSource {
     private static final String PREFIX = "rotamq_transport_";
 
     private final TransportCounters counters;
 
-    TransportMetrics(EventLoops loops) {
+    public TransportMetrics(EventLoops loops) {
         this.counters = loops.counters();
     }
 

@@ -1,5 +1,6 @@
 /**
- * The process: {@code Broker} wires the whole by hand and says in which order it starts and stops.
+ * Start-up and shutdown: builds each subsystem from its settings and wires them together. {@code
+ * Broker} holds the order.
  */
 @NullMarked
 package io.rotamq.server;

@@ -31,16 +31,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The HTTP server for operators. It answers on virtual threads; nothing of it is on the path of a
- * message.
- */
+/** The admin port's HTTP server. It serves requests on virtual threads, off the publish path. */
 public final class AdminServer {
 
     /**
      * Room for a topic filter and a share name of the greatest length, each byte as {@code %XX}.
      */
-    private static final int LONGEST_REQUEST_LINE = 512 * 1024;
+    private static final int MAX_REQUEST_LINE = 512 * 1024;
 
     private final WebServer server;
     private final int port;
@@ -72,9 +69,7 @@ public final class AdminServer {
                         .featuresDiscoverServices(false)
                         .connectionOptions(socket -> socket.tcpNoDelay(true))
                         .addProtocol(
-                                Http1Config.builder()
-                                        .maxPrologueLength(LONGEST_REQUEST_LINE)
-                                        .build())
+                                Http1Config.builder().maxPrologueLength(MAX_REQUEST_LINE).build())
                         .routing(
                                 HttpRouting.builder()
                                         .addFilter(new ConnectionCloseFilter())
@@ -104,11 +99,11 @@ public final class AdminServer {
      *
      * @param listener where to listen
      * @param phase asked at each request for {@code /health/ready}
-     * @param sources what {@code /metrics} shows besides the virtual machine's figures
+     * @param sources what {@code /metrics} shows besides the JVM's metrics
      * @param sharing the share groups and their rules
-     * @param durability what outlives the process
+     * @param durability storage health and backups
      * @param membership the cluster that the broker is in
-     * @param publications where messages go
+     * @param publications takes the messages published over HTTP
      * @throws IOException when it cannot listen there
      */
     public static AdminServer start(
@@ -220,7 +215,7 @@ public final class AdminServer {
                 .formatted(listener.host(), listener.port(), reason);
     }
 
-    /** The library reports a failure to its log only; so the reason is found out before. */
+    /** Helidon only logs a failure to bind, so a trial bind finds the reason first. */
     private static void probe(Listener listener) throws IOException {
         InetSocketAddress address = new InetSocketAddress(listener.host(), listener.port());
         if (address.isUnresolved()) {

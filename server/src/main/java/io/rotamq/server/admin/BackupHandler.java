@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code POST /backup} with {@code {"directory": "/absolute/path"}}: on the machine of the broker,
- * with its rights.
+ * {@code POST /backup} with {@code {"directory": "/absolute/path"}}: a path on the broker's
+ * machine, written with the broker's permissions.
  */
-record BackupHandler(Durability durability) implements Route.Handler {
+public record BackupHandler(Durability durability) implements Route.Handler {
     private static final String DIRECTORY = "directory";
 
     @Override
@@ -37,7 +37,7 @@ record BackupHandler(Durability durability) implements Route.Handler {
                 return target;
             }
         } catch (InvalidPathException e) {
-            // The same complaint.
+            // Reported like a relative path.
         }
         throw ApiException.badRequest("directory: \"" + text + "\" is not an absolute path");
     }

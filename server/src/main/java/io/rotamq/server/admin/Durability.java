@@ -3,9 +3,9 @@ package io.rotamq.server.admin;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What operators see and want of what outlives the process. Called on any thread. */
+/** The store's health and backups, for the admin API. Thread-safe. */
 public interface Durability {
-    /** Of a broker whose state ends with it. */
+    /** For a broker without storage. */
     Durability NONE =
             new Durability() {
                 @Override
@@ -20,7 +20,7 @@ public interface Durability {
             };
 
     /**
-     * How it is.
+     * The state of the store.
      *
      * @param serves whether clients should still be sent here
      * @param problem what is wrong; empty if nothing is
@@ -30,9 +30,9 @@ public interface Durability {
     Health health();
 
     /**
-     * Copies all that is stored now to a directory that does not exist or is empty.
+     * Copies the store to a directory that does not exist or is empty.
      *
-     * @return why it could not; empty if it is done
+     * @return the reason for a failure; empty on success
      */
     Optional<String> backup(Path target);
 }

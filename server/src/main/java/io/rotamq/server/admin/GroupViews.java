@@ -12,11 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Groups as they stand in JSON; docs/operations.md lists the keys. */
+/** The JSON views of share groups. */
 public final class GroupViews {
     private GroupViews() {}
 
-    /** One line of the list of all groups. */
+    /** An item of the list of groups. */
     public static Map<String, Object> summary(GroupSnapshot group) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("share", group.shareName());
@@ -36,18 +36,20 @@ public final class GroupViews {
     }
 
     /**
-     * Everything about one group.
+     * One group with its settings and members.
      *
-     * @param here the name of this node
+     * @param localNode the name of this node
      */
-    static Map<String, Object> details(GroupSnapshot group, String here) {
+    static Map<String, Object> details(GroupSnapshot group, String localNode) {
         Map<String, Object> view = summary(group);
         view.put("settings", SharingRules.describe(group.settings()));
-        view.put("members", group.members().stream().map(member -> member(member, here)).toList());
+        view.put(
+                "members",
+                group.members().stream().map(member -> member(member, localNode)).toList());
         return view;
     }
 
-    public static Map<String, Object> member(MemberSnapshot member, String here) {
+    public static Map<String, Object> member(MemberSnapshot member, String localNode) {
         Map<String, Object> view = new LinkedHashMap<>();
         ConnectionSnapshot connection = member.connection();
         view.put("client-id", member.clientId());
@@ -58,7 +60,7 @@ public final class GroupViews {
             view.put("window-used", connection.used());
             view.put("socket-full", connection.socketFull());
         }
-        view.put("node", member.node() == null ? here : member.node());
+        view.put("node", member.node() == null ? localNode : member.node());
         view.put("shard", member.node() == null ? member.shard() : null);
         view.put("qos", member.qos());
         view.put("keeps-turn", member.keepsTurn());

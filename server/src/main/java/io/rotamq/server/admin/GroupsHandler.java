@@ -13,10 +13,10 @@ import java.io.OutputStream;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code GET /groups}: all groups, one after the other, so that a hundred thousand of them are
- * never held at once; with {@code share} and {@code filter} one group and its members.
+ * {@code GET /groups}: streams the list of all groups, so that it is never in memory as a whole.
+ * With {@code share} and {@code filter}, returns one group and its members.
  */
-record GroupsHandler(Sharing sharing, Membership membership) implements Route.Handler {
+public record GroupsHandler(Sharing sharing, Membership membership) implements Route.Handler {
     @Override
     public Object handle(ApiRequest request) throws ApiException {
         String share = request.query("share").orElse(null);

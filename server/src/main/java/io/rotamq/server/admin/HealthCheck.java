@@ -3,8 +3,8 @@ package io.rotamq.server.admin;
 import java.util.List;
 
 /**
- * A part of the broker that can make {@code /health/ready} report {@code degraded}. Every {@link
- * MetricsSource} that implements it is asked at each request, on any thread.
+ * A part of the broker that can make {@code /health/ready} report {@code degraded}. Every metrics
+ * source that implements it is asked at each request, on any thread.
  */
 @FunctionalInterface
 public interface HealthCheck {
@@ -12,7 +12,7 @@ public interface HealthCheck {
     String problem();
 
     /** The sources that are also health checks. */
-    static List<HealthCheck> among(List<MetricsSource> sources) {
+    static List<HealthCheck> among(List<?> sources) {
         return sources.stream()
                 .filter(HealthCheck.class::isInstance)
                 .map(HealthCheck.class::cast)

@@ -8,8 +8,8 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 
 /**
- * The virtual machine's figures, under the names that dashboards for Java know. The beans are
- * looked up at the first scrape: to load them takes time that a start does not have.
+ * The JVM's metrics, under the names that common dashboards expect. The MXBeans are looked up at
+ * the first scrape, because loading them would slow the start.
  */
 final class JvmMetrics implements MetricsSource {
 

@@ -4,17 +4,17 @@ import io.rotamq.replication.ReplicationStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** What operators see of the cluster that the broker is in. Called on any thread. */
+/** The cluster's status, for the admin API. Thread-safe. */
 public interface Membership {
-    /** Of a broker that is alone. */
+    /** For a standalone broker. */
     Membership ALONE = Optional::empty;
 
-    /** The name of this node: one that is alone needs none. */
+    /** This node's name; {@code local} for a standalone broker. */
     default String node() {
         return "local";
     }
 
-    /** How it is now; empty for a broker that is alone. */
+    /** Empty for a standalone broker. */
     Optional<Status> status();
 
     /** Empty while the node replicates nothing. */
@@ -26,9 +26,9 @@ public interface Membership {
      * The cluster as one node sees it.
      *
      * @param problem what is wrong; empty if nothing is
-     * @param known facts that etcd holds of other nodes
-     * @param announced facts that this node has etcd hold
-     * @param unheld how many of those etcd is not known to hold just now
+     * @param known the number of other nodes' records in etcd
+     * @param announced the number of records that this node publishes in etcd
+     * @param unheld how many of those etcd has not confirmed
      * @param owners sessions whose owner is known
      */
     record Status(
@@ -43,10 +43,10 @@ public interface Membership {
             List<Peer> peers) {}
 
     /**
-     * The registry.
+     * The state of the etcd client.
      *
-     * @param watchLagMillis since it was heard of last; -1 if there is no watch
-     * @param requests in all, those that keep streams and leases alive aside
+     * @param watchLagMillis the time since the watch's last response; -1 if there is no watch
+     * @param requests the total, without keep-alives
      */
     record Etcd(
             boolean serving, long watchLagMillis, long revision, long requests, long leasesLost) {}
@@ -55,8 +55,9 @@ public interface Membership {
      * Another node.
      *
      * @param registered whether etcd has it
-     * @param beyond whether it is one too many, so that its plain subscribers get nothing from here
-     * @param breaker whether the link tries to reach it
+     * @param beyond whether it exceeds the peer limit, so that its plain subscribers get nothing
+     *     from this node
+     * @param breaker the state of the link's circuit breaker
      */
     record Peer(
             String node,

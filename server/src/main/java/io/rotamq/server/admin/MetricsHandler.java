@@ -10,12 +10,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 
-/** All figures in Prometheus' text format. */
-final class MetricsHandler implements Handler {
-    private final JvmMetrics machine = new JvmMetrics();
+/** Serves all metrics in Prometheus' text format. */
+public final class MetricsHandler implements Handler {
+    private final JvmMetrics jvm = new JvmMetrics();
     private final List<MetricsSource> sources;
 
-    MetricsHandler(List<MetricsSource> sources) {
+    public MetricsHandler(List<MetricsSource> sources) {
         this.sources = List.copyOf(sources);
     }
 
@@ -23,7 +23,7 @@ final class MetricsHandler implements Handler {
     public void handle(ServerRequest request, ServerResponse response) throws IOException {
         MetricsSink sink = new MetricsSink();
         sources.forEach(source -> source.collect(sink));
-        machine.collect(sink);
+        jvm.collect(sink);
         PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, sink.snapshots());

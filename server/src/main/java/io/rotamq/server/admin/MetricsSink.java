@@ -13,9 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Takes the figures of one scrape. A metric can be reported several times with different labels,
- * also by several sources; the help of the first report counts. Labels are names and values in
- * turn.
+ * Collects the samples of one scrape. A metric can be reported several times with different labels,
+ * also by several sources; the first help text is used. Labels alternate between name and value.
  *
  * <p>Owned by the thread that answers the scrape.
  */
@@ -29,7 +28,7 @@ public final class MetricsSink {
     MetricsSink() {}
 
     /**
-     * Something that only grows.
+     * Reports a counter.
      *
      * @param name in Prometheus' form, ending in {@code _total}
      */
@@ -46,7 +45,7 @@ public final class MetricsSink {
                                 .build());
     }
 
-    /** Something that goes up and down. */
+    /** Reports a gauge. */
     public void gauge(String name, String help, double value, String... labels) {
         gauges.computeIfAbsent(name, n -> GaugeSnapshot.builder().name(n).help(help))
                 .dataPoint(
@@ -57,7 +56,7 @@ public final class MetricsSink {
     }
 
     /**
-     * A distribution.
+     * Reports a histogram.
      *
      * @param upperBounds ascending and inclusive; the last is infinity
      * @param counts observations per bucket, not cumulative

@@ -1,6 +1,6 @@
 package io.rotamq.server.admin;
 
-/** Where the broker is in its life. */
+/** The broker's lifecycle state. */
 public enum Phase {
     STARTING,
     READY,

@@ -18,79 +18,80 @@ import java.util.function.Supplier;
 
 /**
  * {@code POST /publish}: publishes one message, and answers when a client would have got its
- * PUBACK. How much memory all requests together take is known before a body is read.
+ * PUBACK. A request reserves memory from a shared budget before its body is read.
  */
-final class PublishHandler implements Route.Handler {
-    /** Besides the message: keys, and what JSON and base64 add to small ones. */
-    private static final int REST = 64 * 1024;
+public final class PublishHandler implements Route.Handler {
+    /** Room for the JSON keys and for the encoding overhead of small messages. */
+    private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /** Memory is given out in pieces of so many bytes. */
-    private static final int PIECE = 64 * 1024;
+    /** The bytes of memory that one permit stands for. */
+    private static final int PERMIT_BYTES = 64 * 1024;
 
-    private static final long MEMORY = 64L << 20;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long MEMORY_BUDGET = 64L << 20;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final Publications publications;
     private final Supplier<Phase> phase;
-    private final long largestBody;
-    private final Semaphore pieces;
+    private final long maxBodySize;
+    private final Semaphore permits;
 
-    PublishHandler(Publications publications, Supplier<Phase> phase) {
+    public PublishHandler(Publications publications, Supplier<Phase> phase) {
         this.publications = publications;
         this.phase = phase;
         // As base64 a message is a third larger; text with many escapes may be too large.
-        this.largestBody = REST + 2 * publications.bounds().largest();
-        this.pieces = new Semaphore((int) (Math.max(MEMORY, 2 * largestBody) / PIECE));
+        this.maxBodySize = ENVELOPE_BYTES + 2 * publications.bounds().largest();
+        this.permits =
+                new Semaphore((int) (Math.max(MEMORY_BUDGET, 2 * maxBodySize) / PERMIT_BYTES));
     }
 
-    /** What became of a message. */
+    /** The result of a publish. */
     private record Outcome(Status status, String text) {}
 
     @Override
     public Object handle(ApiRequest request) throws ApiException, IOException {
         request.requireJson();
         request.auditAs("");
-        long announced = request.contentLength().orElse(largestBody);
-        if (announced > largestBody) {
+        long contentLength = request.contentLength().orElse(maxBodySize);
+        if (contentLength > maxBodySize) {
             throw new ApiException(413, tooLarge());
         }
         // The body, its text, and the payload.
-        int wanted = (int) (2 * announced / PIECE) + 1;
-        if (!pieces.tryAcquire(wanted)) {
+        int wanted = (int) (2 * contentLength / PERMIT_BYTES) + 1;
+        if (!permits.tryAcquire(wanted)) {
             String reason = "too many messages are published at a time: try again";
             throw ApiException.unavailable(reason);
         }
         try {
             return publish(request);
         } finally {
-            pieces.release(wanted);
+            permits.release(wanted);
         }
     }
 
     private String tooLarge() {
         return "the body has more than "
-                + largestBody
+                + maxBodySize
                 + " bytes, which follows from limits.max-packet-size";
     }
 
     private Object publish(ApiRequest request) throws ApiException, IOException {
         try {
-            Publish publish = PublishRequest.read(request.body(largestBody), publications.bounds());
+            Publish publish = PublishRequest.read(request.body(maxBodySize), publications.bounds());
             request.auditAs((publish.retain() ? "retained, topic " : "topic ") + publish.topic());
-            Waiting waiting = new Waiting();
+            PendingPublish pending = new PendingPublish();
             if (phase.get() == Phase.READY) {
-                publications.submit(publish, waiting);
+                publications.submit(publish, pending);
             } else {
-                waiting.refused("the broker does not run");
+                pending.refused("the broker does not run");
             }
-            return waiting.await();
+            return pending.await();
         } catch (PublishRequest.TooLarge e) {
             throw new ApiException(413, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Waits for what the broker says; told by a shard. */
-    private final class Waiting implements Submissions.Answer {
+    /** The core's answer to a publish, completed on a shard. */
+    private final class PendingPublish implements Submissions.Answer {
 
         private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         private volatile boolean matched;
@@ -123,7 +124,7 @@ final class PublishHandler implements Route.Handler {
         }
 
         private Outcome outcome() {
-            for (int i = 0; i < PATIENCE_SECONDS; i++) {
+            for (int i = 0; i < TIMEOUT_SECONDS; i++) {
                 try {
                     return outcome.get(1, TimeUnit.SECONDS);
                 } catch (TimeoutException e) {
@@ -137,7 +138,7 @@ final class PublishHandler implements Route.Handler {
                     return unknown("interrupted");
                 }
             }
-            return unknown("no acknowledgement within " + PATIENCE_SECONDS + " s");
+            return unknown("no acknowledgement within " + TIMEOUT_SECONDS + " s");
         }
 
         private static Outcome unknown(String why) {

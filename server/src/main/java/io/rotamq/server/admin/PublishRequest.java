@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * A message as it stands in JSON: each key is checked, and what is wrong with it is said with what
- * is allowed. docs/operations.md lists the keys. One thread.
+ * Parses and validates the JSON body of a publish. An error names the key and its allowed values.
+ * Not thread-safe.
  */
 final class PublishRequest {
     private static final List<String> KEYS =
@@ -33,13 +33,13 @@ final class PublishRequest {
                     "response-topic",
                     "correlation-data-base64",
                     "user-properties");
-    private static final long LONGEST_EXPIRY = 0xFFFF_FFFFL;
+    private static final long MAX_EXPIRY = 0xFFFF_FFFFL;
     private static final String ANY_TEXT = "text of up to 65535 bytes without U+0000";
     private static final String ANY_TOPIC =
             "text of 1 to 65535 bytes without +, # and U+0000, as MQTT has it";
 
-    /** Bytes of a PUBLISH that are neither topic nor payload nor properties, at most. */
-    private static final int REST = 24;
+    /** The most bytes that a PUBLISH needs besides its topic, payload and properties. */
+    private static final int HEADER_BYTES = 24;
 
     /** The base64 command wraps its output. A space inside may be a mangled plus sign. */
     private static final Pattern LINE_WRAPS = Pattern.compile("[\\r\\n]");
@@ -52,7 +52,7 @@ final class PublishRequest {
         this.bounds = bounds;
     }
 
-    /** The message is larger than any may be; the text is for the caller. Stackless. */
+    /** The message exceeds the packet size limit; the text is for the caller. Stackless. */
     static final class TooLarge extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -79,9 +79,9 @@ final class PublishRequest {
         int qos = (int) body.number("qos", Math.min(1, bounds.maximumQos()), bounds.maximumQos());
         boolean retain = retain();
         JsonObject stated = body.object("properties", PROPERTIES);
-        long expiry = stated.number("message-expiry", -1, LONGEST_EXPIRY);
+        long expiry = stated.number("message-expiry", -1, MAX_EXPIRY);
         byte[] properties = properties(stated, payload);
-        long size = (long) REST + topic.length() + payload.length + properties.length;
+        long size = (long) HEADER_BYTES + topic.length() + payload.length + properties.length;
         if (size > bounds.largest()) {
             throw new TooLarge(size, bounds.largest());
         }
@@ -178,7 +178,7 @@ final class PublishRequest {
             }
             all.correlationData(data);
         }
-        users(stated.path("user-properties"), all);
+        userProperties(stated.path("user-properties"), all);
         return all.encoded();
     }
 
@@ -211,10 +211,9 @@ final class PublishRequest {
         return text.isEmpty() || Utf8.encode(text).length > 0;
     }
 
-    /**
-     * {@code [["name", "value"], …]}: their order counts, and names may come again. Or an object.
-     */
-    private static void users(JsonNode pairs, ForwardedProperties into) throws ApiException {
+    /** {@code [["name", "value"], …]}: ordered, and names may repeat. An object is accepted too. */
+    private static void userProperties(JsonNode pairs, ForwardedProperties into)
+            throws ApiException {
         String key = "properties.user-properties";
         String allowed = "a list of pairs: [[\"name\", \"value\"]], or an object";
         if (pairs.isMissingNode() || pairs.isObject()) {

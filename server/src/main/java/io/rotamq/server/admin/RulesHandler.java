@@ -15,21 +15,21 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code /sharing/rules}. GET shows them; PUT sets one, PATCH adds to what one says, DELETE takes
- * back what was set while running.
+ * {@code /sharing/rules}. GET lists the rules, PUT replaces one, PATCH merges options into one, and
+ * DELETE removes a runtime rule.
  */
 public record RulesHandler(Sharing sharing) {
-    Map<String, Object> show() {
+    public Map<String, Object> show() {
         SharingRules rules = sharing.rules();
         List<Map<String, Object>> all = new ArrayList<>();
         rules.running().forEach(rule -> all.add(view("running", rule)));
         rules.file().forEach(rule -> all.add(view("file", rule)));
-        Map<String, Object> standard = new LinkedHashMap<>();
-        standard.put("rule", rules.defaults().rule());
+        Map<String, Object> defaults = new LinkedHashMap<>();
+        defaults.put("rule", rules.defaults().rule());
 
-        standard.putAll(SharingRules.describe(rules.defaults()));
-        standard.put("enabled", rules.enabledByDefault());
-        return Map.of("rules", all, "default", standard);
+        defaults.putAll(SharingRules.describe(rules.defaults()));
+        defaults.put("enabled", rules.enabledByDefault());
+        return Map.of("rules", all, "default", defaults);
     }
 
     private static Map<String, Object> view(String origin, SharingRule rule) {
@@ -42,7 +42,8 @@ public record RulesHandler(Sharing sharing) {
         return view;
     }
 
-    Map<String, Object> set(ApiRequest request, boolean merged) throws ApiException, IOException {
+    public Map<String, Object> set(ApiRequest request, boolean merged)
+            throws ApiException, IOException {
         SharingRule rule = save(request.flatBody(), merged);
         return answer(
                 rule.share(), rule.filter(), RulePatterns.warnings(rule.share(), rule.filter()));
@@ -76,7 +77,7 @@ public record RulesHandler(Sharing sharing) {
         }
     }
 
-    Map<String, Object> reset(ApiRequest request) throws ApiException {
+    public Map<String, Object> reset(ApiRequest request) throws ApiException {
         Glob share = pattern(request, "share");
         Glob filter = pattern(request, "filter");
         if (!remove(share, filter)) {
@@ -91,7 +92,7 @@ public record RulesHandler(Sharing sharing) {
         return request.query(name).map(Glob::new).orElse(Glob.ANY);
     }
 
-    /** Says how many groups it was about, so that a misspelt pattern is noticed. */
+    /** Reports how many groups match, so that a misspelt pattern is noticed. */
     private Map<String, Object> answer(Glob share, Glob filter, List<String> warnings) {
         AtomicInteger matching = new AtomicInteger();
         sharing.forEachName(

@@ -9,27 +9,27 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What operators see of share groups and change about them. Called on any thread. */
+/** Share groups and their rules, for the admin API. Thread-safe. */
 public interface Sharing {
 
-    /** Calls {@code sink} with every group as it is about now, in no particular order. */
+    /** Calls {@code sink} with a recent snapshot of every group, in no particular order. */
     void forEachGroup(Consumer<GroupSnapshot> sink);
 
     /** Calls {@code sink} with share name and topic filter of every group. */
     void forEachName(BiConsumer<String, String> sink);
 
-    /** The group of that identity, if it has a session. */
+    /** The group, if it has a member. */
     Optional<GroupSnapshot> group(String shareName, String filter);
 
     /** The rules in force. */
     SharingRules rules();
 
-    /** Why rules that others set do not hold here; empty if all do. */
+    /** Why this node cannot apply some of the cluster's rules; empty if it applies all. */
     default String problem() {
         return "";
     }
 
-    /** The nodes of the cluster did not agree on a change; the message is for the operator. */
+    /** etcd did not confirm a change of the cluster's rules; the message is for the operator. */
     final class NoAgreement extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -39,16 +39,16 @@ public interface Sharing {
     }
 
     /**
-     * Sets a rule, as {@link SharingRules#with} says. When this returns the next publish obeys.
+     * Sets a rule, as {@link SharingRules#with} says. The change applies to the next message.
      *
      * @throws ConfigurationException when there are too many rules
-     * @throws NoAgreement when it holds on all nodes of a cluster or none, and etcd did not take it
+     * @throws NoAgreement in a cluster, when etcd did not confirm the change
      * @throws io.rotamq.core.port.StoreException when it cannot be stored; nothing is changed then
      */
     void set(SharingRule rule, boolean merged) throws ConfigurationException, NoAgreement;
 
     /**
-     * Takes back what was set while running for these patterns; false if nothing was.
+     * Removes the runtime rule with these patterns; false if there is none.
      *
      * @throws NoAgreement as {@link #set}
      * @throws io.rotamq.core.port.StoreException when that cannot be stored

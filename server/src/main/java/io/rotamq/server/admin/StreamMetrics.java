@@ -12,7 +12,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The figures of each stream and durable subscription. */
+/** The metrics of each stream and durable subscription. */
 public final class StreamMetrics implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(StreamMetrics.class);
     private static final String SUBSCRIPTION = "rotamq_stream_subscription_";

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@code /api/v1/streams}: streams, their messages and their durable subscriptions. */
-final class StreamRoutes implements ApiModule {
+public final class StreamRoutes implements ApiModule {
     private static final String STREAMS = "/api/v1/streams";
     private static final String STREAM = STREAMS + "/{stream}";
     private static final String SUBSCRIPTIONS = STREAM + "/subscriptions";
@@ -38,7 +38,7 @@ final class StreamRoutes implements ApiModule {
         Map<String, ?> answer(ApiRequest request) throws StreamException, ApiException, IOException;
     }
 
-    StreamRoutes(StreamService streams) {
+    public StreamRoutes(StreamService streams) {
         this.streams = streams;
 
         on("GET", STREAMS, this::list);

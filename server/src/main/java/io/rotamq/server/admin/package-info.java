@@ -1,4 +1,4 @@
-/** The HTTP port for operators: health, metrics, share groups and their rules. */
+/** The admin port's HTTP server: its listener, route table, health probes and OpenAPI document. */
 @NullMarked
 package io.rotamq.server.admin;
 

@@ -1,4 +1,6 @@
-/** Limits on metric labels that clients control. */
+/**
+ * Prometheus metrics: the scrape, the node's sources, and limits on labels that clients control.
+ */
 @NullMarked
 package io.rotamq.server.metrics;
 

@@ -1,4 +1,4 @@
-/** The API routes for nodes, groups, clients, retained messages and sharing settings. */
+/** The API's resources: nodes, groups, clients, retained messages, sharing rules and backups. */
 @NullMarked
 package io.rotamq.server.api.resource;
 
