@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Records and reads the fixtures of a release. */
 final class Release {
-    private static final Path FIXTURES = Path.of("src/test/resources/compatibility/0070dc1");
+    private static final Path FIXTURES = Path.of("src/test/resources/compatibility");
     private static final String ARCHIVE = "files.zip";
 
     private Release() {}
@@ -45,14 +45,18 @@ final class Release {
     }
 
     static List<String> lines(String name) throws IOException {
-        List<String> lines = Files.readAllLines(FIXTURES.resolve(name));
+        return lines("0070dc1", name);
+    }
+
+    static List<String> lines(String release, String name) throws IOException {
+        List<String> lines = Files.readAllLines(FIXTURES.resolve(release).resolve(name));
         assertThat(lines).isNotEmpty();
         return lines;
     }
 
     /** Unpacks {@code data}, {@code backup} and {@code users}. */
     static void unpack(Path directory) throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(FIXTURES.resolve(ARCHIVE))) {
+        try (FileSystem zip = FileSystems.newFileSystem(FIXTURES.resolve("0070dc1/" + ARCHIVE))) {
             copy(zip.getPath("/"), directory);
         }
     }

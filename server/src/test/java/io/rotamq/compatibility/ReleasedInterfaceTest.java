@@ -9,6 +9,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Everything that the release offered is still there; additions are free. */
 @Timeout(180)
@@ -35,9 +37,10 @@ class ReleasedInterfaceTest {
         assertNothingLost("running.txt", RunningSurface.probe(directory));
     }
 
-    @Test
-    void modulesStillOfferWhatOtherModulesUsed() throws Exception {
-        assertThat(Release.lines("java-api.txt"))
+    @ParameterizedTest
+    @ValueSource(strings = {"0070dc1", "95ac57b"})
+    void modulesStillOfferWhatOtherModulesUsed(String release) throws Exception {
+        assertThat(Release.lines(release, "java-api.txt"))
                 .filteredOn(line -> !JavaApi.holds(line))
                 .isEmpty();
     }
