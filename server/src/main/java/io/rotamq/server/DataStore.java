@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What outlives the process, from its configuration to its figures. Safe for any thread. */
+/**
+ * The broker's persistent store: opens it from the configuration, recovers the node from it, and
+ * reports its health and metrics. Thread-safe.
+ */
 final class DataStore implements Durability, HealthCheck, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataStore.class);
     private static final double NANOS = 1e9;
@@ -61,9 +64,9 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     }
 
     /**
-     * The store of a configuration, if there shall be one.
+     * Opens the configured store; null if storage is disabled.
      *
-     * @throws StartException when the directory cannot be used; nothing in it is changed then
+     * @throws StartException if the directory cannot be used; it is left unchanged
      */
     static @Nullable DataStore open(
             Configuration configuration,
@@ -125,26 +128,26 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     }
 
     /**
-     * With the rules that were set while earlier processes ran.
+     * The configured sharing rules together with those stored through the API.
      *
-     * @throws StartException when what is stored cannot be understood
+     * @throws StartException if the stored rules cannot be decoded
      */
     LiveSharing sharing(Node node, SharingRules configured) throws StartException {
         try {
             return LiveSharing.restored(node, configured, new StoredRules(store));
         } catch (StoreException e) {
-            throw notUnderstood(e);
+            throw unreadable(e);
         }
     }
 
-    private StartException notUnderstood(StoreException e) {
+    private StartException unreadable(StoreException e) {
         return new StartException("storage: " + directory + ": " + e.getMessage(), e);
     }
 
     /**
-     * Makes the node what the store says, and tells how far that is.
+     * Restores the node's state from the store and logs the progress.
      *
-     * @throws StartException when what is stored cannot be understood
+     * @throws StartException if stored data cannot be decoded
      */
     void recover(Node node) throws StartException {
         RecoveryProgress progress = new RecoveryProgress();
@@ -152,7 +155,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         try {
             node.recover(progress);
         } catch (StoreException e) {
-            throw notUnderstood(e);
+            throw unreadable(e);
         }
         recoverySeconds = (System.nanoTime() - start) / NANOS;
         LOG.info(
@@ -162,13 +165,13 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
                 directory,
                 "%.3f".formatted(recoverySeconds),
                 progress.summary());
-        long beyond = node.total(Counter.SUBSCRIPTIONS_BEYOND);
-        if (beyond > 0) {
+        long overLimit = node.total(Counter.SUBSCRIPTIONS_BEYOND);
+        if (overLimit > 0) {
             LOG.warn(
                     "{} stored subscriptions would be refused by the present configuration"
-                            + " (sharing.enabled, max-members, exclusive, bounds of sessions): they"
+                            + " (sharing.enabled, max-members, exclusive, session limits): they"
                             + " stay until their clients unsubscribe or their sessions end",
-                    beyond);
+                    overLimit);
         }
     }
 
@@ -177,14 +180,22 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         return switch (store.state()) {
             case Store.State.Accepting() -> new Health(true, "");
             case Store.State.NearlyFull(long free, long reserve) ->
-                    new Health(
-                            true,
-                            "the disk of %s has %d bytes left, less than storage.reserve (%d)"
-                                    .formatted(directory, free, reserve));
+                    new Health(true, nearlyFull(free, reserve));
             case Store.State.Unavailable(String reason) -> new Health(false, reason);
             case Store.State.Failed(String reason) ->
                     new Health(false, "the store has failed: " + reason);
         };
+    }
+
+    private String nearlyFull(long free, long reserve) {
+        String nodes = store.nodesNearlyFull();
+        return nodes.isEmpty()
+                ? "the disk of %s has %d bytes left, less than storage.reserve (%d)"
+                        .formatted(directory, free, reserve)
+                : "the disk of "
+                        + nodes
+                        + ", which holds a replica of this store, has less than storage.reserve"
+                        + " left";
     }
 
     @Override
@@ -228,19 +239,27 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     @Override
     public void collect(MetricsSink sink) {
         cold.collect(sink);
-        Activity done = store.activity();
-        counter(sink, "entries", "Entries stored or deleted", (double) done.entries());
-        counter(sink, "bytes", "Bytes of the batches that were committed", (double) done.bytes());
-        counter(sink, "batches", "Batches that were committed", (double) done.batches());
+        Activity activity = store.activity();
+        counter(sink, "entries", "Entries stored or deleted", (double) activity.entries());
+        counter(
+                sink,
+                "bytes",
+                "Bytes of the batches that were committed",
+                (double) activity.bytes());
+        counter(sink, "batches", "Batches that were committed", (double) activity.batches());
         counter(
                 sink,
                 "commits",
                 "Groups of batches that were committed together",
-                (double) done.groups());
-        counter(sink, "commit_seconds", "Time spent in commits", done.nanos() / NANOS);
-        gauge(sink, "commit_longest_seconds", "The longest commit", done.longestNanos() / NANOS);
-        gauge(sink, "queued_bytes", "Bytes that wait for a commit", (double) store.queuedBytes());
-        gauge(sink, "recovery_seconds", "Time of the recovery at the start", recoverySeconds);
+                (double) activity.groups());
+        counter(sink, "commit_seconds", "Time spent in commits", activity.nanos() / NANOS);
+        gauge(
+                sink,
+                "commit_longest_seconds",
+                "The longest commit",
+                activity.longestNanos() / NANOS);
+        gauge(sink, "queued_bytes", "Bytes queued for a commit", (double) store.queuedBytes());
+        gauge(sink, "recovery_seconds", "Duration of the recovery at start-up", recoverySeconds);
         counter(
                 sink,
                 "lost_writes",
@@ -266,11 +285,11 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         sink.gauge("rotamq_storage_" + name, help, value);
     }
 
-    private static void state(MetricsSink sink, String state, boolean isNow) {
+    private static void state(MetricsSink sink, String state, boolean current) {
         sink.gauge(
                 "rotamq_storage_state",
-                "1 for the state in which the store is",
-                isNow ? 1 : 0,
+                "1 for the current state of the store",
+                current ? 1 : 0,
                 "state",
                 state);
     }
@@ -282,7 +301,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         }
     }
 
-    /** Commits what is left and gives the directory back. */
+    /** Commits the queued writes and unlocks the directory. */
     @Override
     public void close() {
         cold.close();

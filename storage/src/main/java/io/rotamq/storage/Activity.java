@@ -1,14 +1,14 @@
 package io.rotamq.storage;
 
 /**
- * What the storage thread did since the start.
+ * Counters of the storage thread since the store was opened.
  *
- * @param groups syncs, if there are any
- * @param batches handed over and answered
- * @param entries put or deleted
- * @param bytes of the batches
- * @param nanos spent writing and syncing
- * @param longestNanos the longest group
+ * @param groups group commits; each costs one sync with {@link Sync#COMMIT}
+ * @param batches batches that were committed or refused
+ * @param entries puts and deletes
+ * @param bytes the size of the batches
+ * @param nanos time spent writing and syncing
+ * @param longestNanos the duration of the slowest group commit
  */
 public record Activity(
         long groups, long batches, long entries, long bytes, long nanos, long longestNanos) {
@@ -17,12 +17,12 @@ public record Activity(
         private long entries;
         private volatile Activity last = new Activity(0, 0, 0, 0, 0, 0);
 
-        void entries(int count) {
+        void addEntries(int count) {
             entries += count;
         }
 
-        /** A group is done: one small object for each, so that a reader sees numbers that fit. */
-        void group(int batches, long bytes, long nanos) {
+        /** Publishes a new immutable snapshot, so that readers see consistent counters. */
+        void addGroup(int batches, long bytes, long nanos) {
             Activity before = last;
             last =
                     new Activity(

@@ -10,44 +10,44 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
-/** Copies of a store. A copy is a store: it can be opened, or restored elsewhere. */
+/** Creates and restores backups. A backup is itself a store and can be opened directly. */
 public final class Backup {
     /** The directory in a cluster node's backup that holds one backup per stream slot. */
     public static final String SLOTS = "slots";
 
     private Backup() {}
 
-    static void make(Database database, Gate gate, Path target, Runnable addParts) {
+    static void create(Database database, CloseGuard guard, Path target, Runnable addParts) {
         try {
-            checkFree(target);
+            requireEmpty(target);
             Files.createDirectories(target);
-            Path files = Premises.database(target);
-            gate.pass(
+            Path files = StoreDirectory.database(target);
+            guard.run(
                     () -> {
                         database.checkpoint(files);
                         return files;
                     });
             syncAll(files);
             addParts.run();
-            Premises.writeFormat(target);
+            StoreDirectory.writeFormat(target);
         } catch (IOException | RocksDBException e) {
             throw new StoreException("cannot back up to " + target + ": " + e.getMessage(), e);
         }
     }
 
     /**
-     * Copies a backup to where a store shall be opened.
+     * Copies a backup into a new store directory.
      *
-     * @param target does not exist, or is an empty directory: nothing is overwritten
-     * @throws StoreException when it is not so, or the backup is none or cannot be read
+     * @param target must not exist or must be an empty directory; nothing is overwritten
+     * @throws StoreException if the target is not empty, or the backup is invalid or unreadable
      */
     public static void restore(Path backup, Path target) {
         try {
-            Premises.version(backup);
-            checkFree(target);
-            Path files = Premises.database(target);
+            StoreDirectory.version(backup);
+            requireEmpty(target);
+            Path files = StoreDirectory.database(target);
             Files.createDirectories(files);
-            for (Path file : list(Premises.database(backup))) {
+            for (Path file : list(StoreDirectory.database(backup))) {
                 Files.copy(file, files.resolve(file.getFileName()));
             }
             syncAll(files);
@@ -56,8 +56,9 @@ public final class Backup {
                     restore(slot, target.resolve(SLOTS).resolve(slot.getFileName()));
                 }
             }
-            Files.copy(backup.resolve(Premises.FORMAT), target.resolve(Premises.FORMAT));
-            Premises.sync(target);
+            Files.copy(
+                    backup.resolve(StoreDirectory.FORMAT), target.resolve(StoreDirectory.FORMAT));
+            StoreDirectory.sync(target);
         } catch (IOException e) {
             throw new StoreException(
                     "cannot restore %s to %s: %s".formatted(backup, target, e.getMessage()), e);
@@ -66,12 +67,13 @@ public final class Backup {
 
     /** Whether a directory holds a store that no broker has opened since it was restored. */
     public static boolean isFreshlyRestored(Path directory) {
-        return Files.exists(directory.resolve(Premises.FORMAT))
-                && !Files.exists(directory.resolve(Premises.LOCK));
+        return Files.exists(directory.resolve(StoreDirectory.FORMAT))
+                && !Files.exists(directory.resolve(StoreDirectory.LOCK));
     }
 
-    private static void checkFree(Path target) throws IOException {
-        if (Files.exists(target) && !(Files.isDirectory(target) && Premises.isEmpty(target))) {
+    private static void requireEmpty(Path target) throws IOException {
+        if (Files.exists(target)
+                && !(Files.isDirectory(target) && StoreDirectory.isEmpty(target))) {
             throw new StoreException(target + " is not empty: nothing is overwritten");
         }
     }
@@ -88,6 +90,6 @@ public final class Backup {
                 channel.force(true);
             }
         }
-        Premises.sync(directory);
+        StoreDirectory.sync(directory);
     }
 }

@@ -16,7 +16,6 @@ import java.util.Map;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
@@ -28,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB with one column family for each kind, open. Its methods may be called by any thread until
- * {@link #close}, which nobody may race with: {@link Gate} sees to that.
+ * An open RocksDB with one column family for each kind of entry. Any thread may use it until {@link
+ * #close}; {@link CloseGuard} keeps that from running concurrently with other calls.
  */
 final class Database implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
-    private final Premises premises;
-    private final Tuning tuning;
+    private final StoreDirectory storeDirectory;
+    private final RocksDbOptions options;
     private final RocksDB rocks;
     private final Map<Kind, ColumnFamilyHandle> columns = new EnumMap<>(Kind.class);
     private final List<ColumnFamilyHandle> handles;
@@ -44,19 +43,20 @@ final class Database implements AutoCloseable {
 
     private final CommitWatermark watermark;
     private final boolean syncsCommits;
+    private final SpaceReclaimer reclaimer = new SpaceReclaimer(this);
     private DataLoss loss = DataLoss.NONE;
 
     private Database(
             StorageSettings settings,
-            Premises premises,
-            Tuning tuning,
+            StoreDirectory storeDirectory,
+            RocksDbOptions options,
             RocksDB rocks,
             List<ColumnFamilyHandle> handles)
             throws IOException {
         this.watermark = new CommitWatermark(settings.directory());
         this.syncsCommits = settings.sync() == Sync.COMMIT;
-        this.premises = premises;
-        this.tuning = tuning;
+        this.storeDirectory = storeDirectory;
+        this.options = options;
         this.rocks = rocks;
         this.handles = handles;
         Kind[] kinds = Kind.values();
@@ -65,14 +65,14 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Opens or makes a store. */
+    /** Opens or creates a store. */
     static Database open(StorageSettings settings) {
         try {
-            Premises premises = Premises.enter(settings.directory());
+            StoreDirectory storeDirectory = StoreDirectory.acquire(settings.directory());
             try {
-                return open(settings, premises);
+                return open(settings, storeDirectory);
             } catch (IOException | RuntimeException e) {
-                premises.close();
+                storeDirectory.close();
                 throw e;
             }
         } catch (IOException e) {
@@ -80,31 +80,33 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static Database open(StorageSettings settings, Premises premises) throws IOException {
-        loadLibrary(premises.library());
-        Tuning tuning = new Tuning(settings);
+    private static Database open(StorageSettings settings, StoreDirectory storeDirectory)
+            throws IOException {
+        loadLibrary(storeDirectory.library());
+        RocksDbOptions options = new RocksDbOptions(settings);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        String path = premises.database().toString();
-        tuning.database().setCreateIfMissing(premises.isNew());
+        String path = storeDirectory.database().toString();
+        options.database().setCreateIfMissing(storeDirectory.isNew());
         WalQuarantine quarantine = new WalQuarantine(settings.directory());
         try {
-            if (!premises.isNew()) {
-                ManifestCheck.verify(premises.database());
+            if (!storeDirectory.isNew()) {
+                ManifestCheck.verify(storeDirectory.database());
                 checkColumns(path);
             }
             quarantine.prepare();
-            if (!premises.isNew()) {
-                for (Path log : RecyclableHeaders.affectedLogs(premises.database())) {
+            if (!storeDirectory.isNew()) {
+                for (Path log : RecyclableHeaders.affectedLogs(storeDirectory.database())) {
                     RecyclableHeaders.invalidate(log);
                 }
             }
-            RocksDB rocks = RocksDB.open(tuning.database(), path, descriptors(tuning), handles);
-            premises.complete();
-            Database database = new Database(settings, premises, tuning, rocks, handles);
+            RocksDB rocks = RocksDB.open(options.database(), path, descriptors(options), handles);
+            storeDirectory.markOpened();
+            Database database = new Database(settings, storeDirectory, options, rocks, handles);
             database.verifyRecovery(quarantine);
+            database.reclaimer.start();
             return database;
         } catch (RocksDBException e) {
-            tuning.close();
+            options.close();
             quarantine.discard();
             throw new StoreException(
                     "cannot open the store in %s, it is left as it is: %s"
@@ -136,20 +138,23 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * Into the store's own directory: what RocksDB unpacks into the system's temporary one stays
-     * there when the process is killed.
+     * Unpacks the native library into the store's directory. In the system's temporary directory,
+     * each killed process would leave a copy behind.
      */
     private static void loadLibrary(Path directory) throws IOException {
         Files.createDirectories(directory);
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } catch (UnsatisfiedLinkError e) {
-            LOG.warn("{} cannot hold a library, trying the temporary directory", directory, e);
+            LOG.warn(
+                    "{} cannot hold the native library, trying the temporary directory",
+                    directory,
+                    e);
         }
         RocksDB.loadLibrary();
     }
 
-    /** A newer version's kind would be lost from sight; RocksDB says so, but not in our words. */
+    /** Refuses the column families of a newer version, with a clearer message than RocksDB's. */
     private static void checkColumns(String path) throws RocksDBException {
         try (Options options = new Options()) {
             for (byte[] name : RocksDB.listColumnFamilies(options, path)) {
@@ -174,16 +179,16 @@ final class Database implements AutoCloseable {
     }
 
     /** RocksDB's own default column family comes first; only a replica uses it. */
-    private static List<ColumnFamilyDescriptor> descriptors(Tuning tuning) {
+    private static List<ColumnFamilyDescriptor> descriptors(RocksDbOptions options) {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(
                 new ColumnFamilyDescriptor(
-                        RocksDB.DEFAULT_COLUMN_FAMILY, tuning.column(Kind.META)));
+                        RocksDB.DEFAULT_COLUMN_FAMILY, options.column(Kind.META)));
         for (Kind kind : Kind.values()) {
-            ColumnFamilyOptions options = tuning.column(kind);
+
             descriptors.add(
                     new ColumnFamilyDescriptor(
-                            kind.label().getBytes(StandardCharsets.UTF_8), options));
+                            kind.label().getBytes(StandardCharsets.UTF_8), options.column(kind)));
         }
         return descriptors;
     }
@@ -200,12 +205,16 @@ final class Database implements AutoCloseable {
         return column;
     }
 
+    SpaceReclaimer reclaimer() {
+        return reclaimer;
+    }
+
     RocksDB rocks() {
         return rocks;
     }
 
     Path directory() {
-        return premises.database();
+        return storeDirectory.database();
     }
 
     void write(WriteBatch batch, boolean sync) throws RocksDBException {
@@ -215,7 +224,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** A number that RocksDB keeps of a kind. */
+    /** A numeric RocksDB property of a kind's column family. */
     long property(Kind kind, String name) throws RocksDBException {
         return rocks.getLongProperty(column(kind), name);
     }
@@ -228,41 +237,44 @@ final class Database implements AutoCloseable {
         return (long) (Double.parseDouble(gibibytes) * (1L << 30));
     }
 
-    /** Writes what is in memory to files, so that log files can go. */
+    /** Flushes all memtables, so that RocksDB can delete its WAL files. */
     void flush() throws RocksDBException {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             rocks.flush(options, List.copyOf(columns.values()));
         }
     }
 
-    /** All that is written, as files of their own; links where the file system is the same. */
+    /** Creates a RocksDB checkpoint, with hard links if it is on the same file system. */
     void checkpoint(Path target) throws RocksDBException {
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             checkpoint.createCheckpoint(target.toString());
         }
     }
 
-    /** Leaves no log file to be read at the next start. */
+    /** Flushes first, so that the next start has no write-ahead log to replay. */
     @Override
     public void close() {
+        reclaimer.close();
         try {
             flush();
         } catch (RocksDBException e) {
-            LOG.warn("what was committed stays in the log file: {}", e.getMessage());
+            LOG.warn(
+                    "cannot flush; committed writes stay in the write-ahead log: {}",
+                    e.getMessage());
         }
         handles.forEach(ColumnFamilyHandle::close);
         try {
             rocks.closeE();
         } catch (RocksDBException e) {
-            LOG.error("the store was not closed in order; what was committed is safe", e);
+            LOG.error("the store was not closed cleanly; committed writes are safe", e);
         }
         synced.close();
         unsynced.close();
-        tuning.close();
-        try (premises) {
+        options.close();
+        try (storeDirectory) {
             watermark.close();
         } catch (IOException e) {
-            LOG.warn("the lock was not released in order", e);
+            LOG.warn("cannot release the lock of the store", e);
         }
     }
 }

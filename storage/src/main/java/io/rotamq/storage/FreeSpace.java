@@ -5,7 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** How much of the disk is free. */
+/** Measures the free space of the disk that holds a store. */
 interface FreeSpace {
     /** Bytes that this process may still use. */
     long bytes() throws IOException;

@@ -12,37 +12,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The storage thread. While it syncs one group, the next one gathers; so the slower the disk and
- * the more there is to do, the more share a sync. Everybody is told in the order of handing over,
- * whatever happens.
+ * The storage thread. Requests that arrive while one group is being synced form the next group, so
+ * more of them share a sync as load or disk latency rises. Every request is completed, in
+ * submission order, even after a failure.
  */
 final class GroupCommit {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
     private static final Failure CLOSED = new Failure(Failure.Cause.CLOSED, "the store is closed");
 
-    private final Writer writer;
-    private final Health health;
-    private final Relief relief;
+    private final BatchWriter writer;
+    private final StoreHealth health;
+    private final SpaceReclaimer reclaimer;
     private final long limit;
     private final Thread thread;
     private final Activity.Counts counts = new Activity.Counts();
 
-    /** Held for moments only: no loop waits for the disk because of it. */
+    /** Never held during I/O, so an event loop does not wait for the disk to acquire it. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final Condition filled = lock.newCondition();
-    private final Condition drained = lock.newCondition();
-    private List<Submission> queue = new ArrayList<>();
-    private List<Submission> spare = new ArrayList<>();
+    private final Condition notEmpty = lock.newCondition();
+    private final Condition notFull = lock.newCondition();
+    private List<WriteRequest> queue = new ArrayList<>();
+    private List<WriteRequest> spare = new ArrayList<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private boolean closing;
     private boolean closed;
 
-    GroupCommit(Writer writer, Health health, Relief relief, long limit) {
+    GroupCommit(BatchWriter writer, StoreHealth health, SpaceReclaimer reclaimer, long limit) {
         this.writer = writer;
         this.health = health;
-        this.relief = relief;
+        this.reclaimer = reclaimer;
         this.limit = limit;
         this.thread = Thread.ofPlatform().name("rotamq-storage").daemon().unstarted(this::run);
     }
@@ -59,37 +59,42 @@ final class GroupCommit {
         return counts.snapshot();
     }
 
-    /** Any thread. Waits only while the queue is full, and on the storage thread not even then. */
-    void submit(Submission submission) {
+    /** Any thread. Blocks while the queue is full, except on the storage thread itself. */
+    void submit(WriteRequest request) {
         lock.lock();
         try {
             while (queuedBytes.get() >= limit && !closed && Thread.currentThread() != thread) {
-                drained.awaitUninterruptibly();
+                notFull.awaitUninterruptibly();
             }
             if (!closed) {
-                queuedBytes.addAndGet(submission.bytes());
-                queue.add(submission);
+                queuedBytes.addAndGet(request.bytes());
+                queue.add(request);
                 if (queue.size() == 1) {
-                    filled.signal();
+                    notEmpty.signal();
                 }
                 return;
             }
         } finally {
             lock.unlock();
         }
-        submission.refuse(CLOSED);
-        submission.tell();
+        request.refuse(CLOSED);
+        request.complete();
     }
 
-    /** Commits what is queued, then ends. */
+    /** Commits the queued requests, then stops the thread. */
     void close() {
         lock.lock();
         try {
             closing = true;
-            filled.signal();
+            notEmpty.signal();
         } finally {
             lock.unlock();
         }
+        joinUninterruptibly(thread);
+    }
+
+    /** The database must not be closed while one of its threads still runs. */
+    static void joinUninterruptibly(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {
@@ -103,11 +108,11 @@ final class GroupCommit {
         }
     }
 
-    /** The edge of the thread: however it ends, nobody waits for it any more. */
+    /** Catches everything, so that no submitter is left waiting when the thread ends. */
     private void run() {
         try {
-            for (List<Submission> group = take(); group != null; group = take()) {
-                see();
+            for (List<WriteRequest> group = take(); group != null; group = take()) {
+                checkDisk();
                 if (!group.isEmpty()) {
                     commit(group);
                     group.clear();
@@ -117,45 +122,45 @@ final class GroupCommit {
             health.failed(e);
         } finally {
             health.closed();
-            end();
+            refuseRemaining();
         }
     }
 
-    /** Nothing is taken from now on, and what was taken is refused. */
-    private void end() {
-        List<Submission> rest;
+    /** Refuses the queued requests and all later ones. */
+    private void refuseRemaining() {
+        List<WriteRequest> rest;
         lock.lock();
         try {
             closed = true;
-            drained.signalAll();
+            notFull.signalAll();
             rest = queue;
             queue = new ArrayList<>();
             queuedBytes.set(0);
         } finally {
             lock.unlock();
         }
-        for (Submission submission : rest) {
-            submission.refuse(CLOSED);
-            tell(submission);
+        for (WriteRequest request : rest) {
+            request.refuse(CLOSED);
+            complete(request);
         }
     }
 
-    private void see() {
-        if (health.lookNowAndThen()) {
+    private void checkDisk() {
+        if (health.checkDiskIfDue()) {
             try {
-                writer.prove();
-                health.proved();
+                writer.probe();
+                health.probeSucceeded();
             } catch (RocksDBException e) {
                 health.failed(e);
             }
         }
         if (health.isNearlyFull()) {
-            relief.consider();
+            reclaimer.diskNearlyFull();
         }
     }
 
-    /** What is queued, or nothing after a while; {@code null} at the end. */
-    private @Nullable List<Submission> take() {
+    /** The queued requests; empty after a timeout, and null once the store is closing. */
+    private @Nullable List<WriteRequest> take() {
         lock.lock();
         try {
             await();
@@ -163,7 +168,7 @@ final class GroupCommit {
                 closed = true;
                 return null;
             }
-            List<Submission> group = queue;
+            List<WriteRequest> group = queue;
             queue = spare;
             spare = group;
             return group;
@@ -174,35 +179,35 @@ final class GroupCommit {
 
     private void await() {
         try {
-            long left = Health.LOOK.toNanos();
+            long left = StoreHealth.CHECK_INTERVAL.toNanos();
             while (queue.isEmpty() && !closing && left > 0) {
-                left = filled.awaitNanos(left);
+                left = notEmpty.awaitNanos(left);
             }
         } catch (InterruptedException e) {
-            // Nobody has a reason to: the thread ends by being closed.
+            // Only close() stops this thread.
             LOG.debug("the storage thread was interrupted", e);
         }
     }
 
-    private void commit(List<Submission> group) {
+    private void commit(List<WriteRequest> group) {
         long start = System.nanoTime();
         long bytes = 0;
-        for (Submission submission : group) {
-            bytes += submission.bytes();
+        for (WriteRequest request : group) {
+            bytes += request.bytes();
         }
         write(group);
-        counts.group(group.size(), bytes, System.nanoTime() - start);
+        counts.addGroup(group.size(), bytes, System.nanoTime() - start);
         release(bytes);
-        for (Submission submission : group) {
-            tell(submission);
+        for (WriteRequest request : group) {
+            complete(request);
         }
     }
 
     /**
-     * The edge of the loop: whatever goes wrong, all of the group hear of it, and the thread goes
-     * on to tell those that come later.
+     * Catches everything: a failure refuses the whole group, and the thread continues with the
+     * next.
      */
-    private void write(List<Submission> group) {
+    private void write(List<WriteRequest> group) {
         int prepared = 0;
         try {
             for (; prepared < group.size(); prepared++) {
@@ -210,34 +215,36 @@ final class GroupCommit {
             }
             writer.commit();
         } catch (Throwable e) {
-            writer.abandon();
+            writer.discard();
             refuseAll(group, prepared, health.failed(e));
         }
     }
 
-    private void prepare(Submission submission) throws RocksDBException {
-        submission.prepare();
-        Failure objection = health.objection(submission);
-        if (objection != null) {
-            submission.undo();
-            submission.refuse(objection);
+    private void prepare(WriteRequest request) throws RocksDBException {
+        request.prepare();
+        Failure refusal = health.refusal(request);
+        if (refusal != null) {
+            request.undo();
+            request.refuse(refusal);
             return;
         }
-        counts.entries(submission.batch().entries());
-        writer.add(submission.batch());
+        counts.addEntries(request.batch().entries());
+        writer.add(request.batch());
     }
 
-    /** The one whose preparation failed was prepared too. */
-    private static void refuseAll(List<Submission> group, int prepared, Failure failure) {
+    /**
+     * Also undoes the request at index {@code prepared}, whose preparation may have failed midway.
+     */
+    private static void refuseAll(List<WriteRequest> group, int prepared, Failure failure) {
         for (int i = group.size() - 1; i >= 0; i--) {
-            Submission submission = group.get(i);
-            if (submission.isRefused()) {
+            WriteRequest request = group.get(i);
+            if (request.isRefused()) {
                 continue;
             }
             if (i <= prepared) {
-                submission.undo();
+                request.undo();
             }
-            submission.refuse(failure);
+            request.refuse(failure);
         }
     }
 
@@ -245,18 +252,18 @@ final class GroupCommit {
         lock.lock();
         try {
             queuedBytes.addAndGet(-bytes);
-            drained.signalAll();
+            notFull.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    /** The edge of the loop: a listener that fails is its own fault, and the others are told. */
-    private static void tell(Submission submission) {
+    /** Catches everything, so that one failing callback does not affect the others. */
+    private static void complete(WriteRequest request) {
         try {
-            submission.tell();
+            request.complete();
         } catch (Throwable e) {
-            LOG.error("who was told what became of a batch failed", e);
+            LOG.error("the callback of a write failed", e);
         }
     }
 }

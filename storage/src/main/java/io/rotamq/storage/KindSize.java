@@ -3,13 +3,13 @@ package io.rotamq.storage;
 import io.rotamq.core.port.Store.Kind;
 
 /**
- * About how much there is of a kind.
+ * The estimated size of one kind of entry, which is one RocksDB column family.
  *
- * @param entries an estimate: what was deleted or replaced lately may count
- * @param fileBytes in tables, compressed
- * @param memoryBytes in write buffers
- * @param writtenBytes written to tables since the start, and written again by compaction; log files
- *     come on top, with the {@linkplain Activity#bytes() bytes of the batches}
+ * @param entries may include recently deleted or overwritten entries
+ * @param fileBytes the compressed size of the SST files
+ * @param memoryBytes the size of the memtables
+ * @param writtenBytes bytes written by flushes and compactions since the store was opened, without
+ *     the write-ahead log
  */
 public record KindSize(
         Kind kind, long entries, long fileBytes, long memoryBytes, long writtenBytes) {}

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Consecutive records of a log in one RocksDB entry, whose cost hardly depends on its size. The key
- * ends with the offset of the last record, so a seek finds the chunk of any offset, and with the
- * number of records. The value is each record behind its length. A key without that number holds
- * one bare record.
+ * Consecutive records of a log in one RocksDB entry, since the cost of a write depends mostly on
+ * the number of entries. The key ends with the offset of the last record, so a seek finds the chunk
+ * of any offset, followed by the number of records. In the value, each record is prefixed with its
+ * length. A key without the number holds a single record without a prefix.
  */
 final class LogChunk {
     /** A chunk ends once it has this many bytes; reading one record reads its whole chunk. */
@@ -42,7 +42,7 @@ final class LogChunk {
         return ByteBuffer.wrap(key).getLong(nameEnd(key));
     }
 
-    /** Passes on the records from an offset; false as soon as the sink wants no more. */
+    /** Passes the records from an offset on to the sink; returns false if the sink did. */
     static boolean read(byte[] key, byte[] value, long from, Predicate<Log.Entry> sink) {
         long last = lastOffset(key);
         int countAt = nameEnd(key) + Long.BYTES;

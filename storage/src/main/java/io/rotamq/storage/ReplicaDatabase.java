@@ -27,13 +27,11 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     private final StorageSettings settings;
     private final Database database;
-    private final Gate gate = new Gate();
-    private final Relief relief;
+    private final CloseGuard guard = new CloseGuard();
 
     private ReplicaDatabase(StorageSettings settings, Database database) {
         this.settings = settings;
         this.database = database;
-        this.relief = new Relief(database, gate);
     }
 
     /** Opens or creates the replica of a group. */
@@ -78,13 +76,13 @@ public final class ReplicaDatabase implements AutoCloseable {
         }
         DurableFiles.syncTree(installing);
         Files.deleteIfExists(directory.resolve(CommitWatermark.FILE));
-        DurableFiles.move(Premises.database(directory), directory.resolve(REPLACED));
+        DurableFiles.move(StoreDirectory.database(directory), directory.resolve(REPLACED));
         finishInstall(directory);
     }
 
     private static void finishInstall(Path directory) throws IOException {
-        if (!Files.exists(Premises.database(directory))) {
-            DurableFiles.move(directory.resolve(INSTALLING), Premises.database(directory));
+        if (!Files.exists(StoreDirectory.database(directory))) {
+            DurableFiles.move(directory.resolve(INSTALLING), StoreDirectory.database(directory));
         }
         DurableFiles.delete(directory.resolve(REPLACED));
     }
@@ -104,17 +102,17 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** The state of the latest write; null in a new replica. */
     public byte @Nullable [] state() {
-        return use(() -> Optional.ofNullable(database.rocks().get(STATE))).orElse(null);
+        return guarded(() -> Optional.ofNullable(database.rocks().get(STATE))).orElse(null);
     }
 
     /** Changes only the state. */
     public void saveState(byte[] state) {
-        use(() -> write(new WriteBatch(), state));
+        guarded(() -> write(new WriteBatch(), state));
     }
 
     /** Keeps a leading chunk of a large write batch, numbered from 0, invisible to readers. */
     public void stage(int number, byte[] chunk, byte[] state) {
-        use(
+        guarded(
                 () -> {
                     database.rocks().put(chunkKey(number), chunk);
                     return write(new WriteBatch(), state);
@@ -123,7 +121,7 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** Applies the write batch that consists of the staged chunks and a last one. */
     public void apply(int staged, byte[] last, byte[] state) {
-        use(
+        guarded(
                 () -> {
                     WriteBatch batch = new WriteBatch(staged == 0 ? last : assemble(staged, last));
                     for (int i = 0; i < staged; i++) {
@@ -157,9 +155,9 @@ public final class ReplicaDatabase implements AutoCloseable {
         }
     }
 
-    /** Writes the present content as RocksDB files into a new directory. */
+    /** Creates a RocksDB checkpoint in a new directory. */
     public void checkpoint(Path target) {
-        use(
+        guarded(
                 () -> {
                     database.checkpoint(target);
                     return target;
@@ -168,22 +166,30 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** As {@link RocksDbStore#backup}. */
     public void backup(Path target) {
-        Backup.make(database, gate, target, () -> {});
+        Backup.create(database, guard, target, () -> {});
     }
 
-    /** Frees the space of deleted entries in the background. Called by one thread. */
+    /** Reports a nearly full disk, so that deleted entries are compacted sooner. */
     public void reclaimSpace() {
-        relief.consider();
+        database.reclaimer().diskNearlyFull();
+    }
+
+    /**
+     * Internal. Rises whenever the space of deleted entries has been freed. An earlier {@link
+     * #checkpoint} still holds that space through its hard links.
+     */
+    public long reclaimCount() {
+        return database.reclaimer().count();
     }
 
     /** The store of this replica's writer, to be closed before the replica. */
     public RocksDbStore openStore(Replicator replicator) {
-        return use(() -> RocksDbStore.replicated(settings, database, replicator));
+        return guarded(() -> RocksDbStore.replicated(settings, database, replicator));
     }
 
-    private <T> T use(Gate.Use<T> use) {
+    private <T> T guarded(CloseGuard.Operation<T> operation) {
         try {
-            return gate.pass(use);
+            return guard.run(operation);
         } catch (RocksDBException e) {
             throw new StoreException(settings.directory() + ": " + e.getMessage(), e);
         }
@@ -191,6 +197,6 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     @Override
     public void close() {
-        gate.close(database::close);
+        guard.close(database::close);
     }
 }

@@ -13,7 +13,7 @@ public interface Replicator {
      */
     void commit(byte[] writeBatch);
 
-    /** Why nothing is committed now; null if commits proceed. Read for each message. */
+    /** Why commits are blocked; null if they are not. Called for each message. */
     Store.@Nullable State outage();
 
     /** The disk space left for the store. */
@@ -21,4 +21,15 @@ public interface Replicator {
 
     /** The store is closing: commits must not wait long for a quorum any more. */
     void closing();
+
+    /** Internal. RocksDB failed a read, so the replica's files should be checked. */
+    default void readFailed() {}
+
+    /**
+     * Internal. The other nodes whose full disks make {@link #freeBytes} 0; empty if there are
+     * none, or if the local disk is nearly full too.
+     */
+    default String nodesNearlyFull() {
+        return "";
+    }
 }

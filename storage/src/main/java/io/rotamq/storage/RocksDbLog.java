@@ -9,24 +9,26 @@ import io.rotamq.core.port.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * A log in a store. Offsets are given, and owners are fenced, by the storage thread when the turn
- * of an append comes: so there are no gaps, whatever was refused before. What the next append
- * starts from belongs to that thread; what readers may see is {@link #end}.
+ * A log in a store. The storage thread assigns offsets and checks the owner's epoch just before
+ * each write, so a refused append leaves no gap. {@link #next} belongs to that thread; readers see
+ * only records before {@link #end}.
  *
- * <p>Keys: length and name of the log, then that of a {@link LogChunk} (kind LOG), or {@code m} for
- * epoch and first offset, or {@code c} and the name of a cursor (kind CURSOR).
+ * <p>Every key starts with the length and name of the log. Then follows the key of a {@link
+ * LogChunk} (kind LOG), or {@code m} for the epoch and first offset, or {@code c} and the name of a
+ * cursor (both of kind CURSOR).
  */
 public final class RocksDbLog implements Log {
     private static final int META = 'm';
     private static final int CURSOR = 'c';
 
-    /** Set in a stored position that is followed by the cursor's state, behind its length. */
+    /** Flags a stored position that is followed by the length-prefixed cursor state. */
     private static final long HAS_STATE = Long.MIN_VALUE;
 
     /** Chunks fetched at a time, which bounds how far a read overshoots its bytes. */
@@ -34,16 +36,18 @@ public final class RocksDbLog implements Log {
 
     private final byte[] name;
     private final GroupCommit commits;
-    private final Reads reads;
+    private final StoreReader storeReader;
 
-    /** The storage thread's. */
+    /**
+     * The owner's epoch. This field, {@link #next} and {@link #first} belong to the storage thread.
+     */
     private long owner;
 
     private long next;
     private long first;
 
-    /** A write failed: what it was to write may lie behind the end, and must go first. */
-    private boolean torn;
+    /** A failed write may have left records after the end; the next append deletes them. */
+    private boolean dirtyTail;
 
     /** Everything before it is committed. */
     private volatile long end;
@@ -51,17 +55,19 @@ public final class RocksDbLog implements Log {
     /** Everything before it is trimmed, though the first chunk may still hold some of it. */
     private volatile long start;
 
-    private RocksDbLog(byte[] name, GroupCommit commits, Reads reads) {
+    private RocksDbLog(byte[] name, GroupCommit commits, StoreReader storeReader) {
         this.name = name;
         this.commits = commits;
-        this.reads = reads;
+        this.storeReader = storeReader;
     }
 
-    /** Finds where the log was left. */
-    static RocksDbLog open(String name, GroupCommit commits, Reads reads, Gate gate) {
-        RocksDbLog log = new RocksDbLog(name.getBytes(StandardCharsets.UTF_8), commits, reads);
+    /** Recovers the epoch and the offset range of the log. */
+    static RocksDbLog open(
+            String name, GroupCommit commits, StoreReader storeReader, CloseGuard guard) {
+        RocksDbLog log =
+                new RocksDbLog(name.getBytes(StandardCharsets.UTF_8), commits, storeReader);
         try {
-            return gate.pass(
+            return guard.run(
                     () -> {
                         log.recover();
                         return log;
@@ -72,14 +78,14 @@ public final class RocksDbLog implements Log {
     }
 
     private void recover() throws RocksDBException {
-        byte[] meta = reads.get(Kind.CURSOR, metaKey(name));
+        byte[] meta = storeReader.get(Kind.CURSOR, metaKey(name));
         if (meta != null) {
             ByteBuffer fields = ByteBuffer.wrap(meta);
             owner = fields.getLong();
             first = fields.getLong();
         }
         next = first;
-        reads.last(
+        storeReader.last(
                 Kind.LOG,
                 record(first),
                 record(Long.MAX_VALUE),
@@ -91,7 +97,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void takeover(long epoch, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return epoch > owner;
@@ -122,7 +128,7 @@ public final class RocksDbLog implements Log {
             bytes += record.length;
         }
         commits.submit(
-                new Work(bytes, answer) {
+                new LogWrite(bytes, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -130,20 +136,20 @@ public final class RocksDbLog implements Log {
 
                     @Override
                     long fill(Batch batch) {
-                        mends = torn;
+                        truncatesTail = dirtyTail;
                         extra.accept(batch);
                         return put(records, batch);
                     }
                 });
     }
 
-    /** Nobody owns a log that nobody took over. */
+    /** A log has no owner before its first takeover. */
     private boolean isOwner(long epoch) {
         return epoch == owner && owner > 0;
     }
 
     private long put(List<byte[]> records, Batch batch) {
-        if (torn) {
+        if (dirtyTail) {
             batch.deleteRange(Kind.LOG, record(next), record(Long.MAX_VALUE));
         }
         long from = next;
@@ -155,7 +161,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void trim(long epoch, long to, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -175,7 +181,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void saveCursor(long epoch, String reader, Cursor cursor, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -206,7 +212,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void startAt(long epoch, long offset, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -227,7 +233,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void deleteCursor(long epoch, String reader, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -245,7 +251,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void delete(long epoch, Answer answer) {
         commits.submit(
-                new Work(0, answer) {
+                new LogWrite(0, answer) {
                     @Override
                     boolean isAllowed() {
                         return isOwner(epoch);
@@ -269,9 +275,9 @@ public final class RocksDbLog implements Log {
     @Override
     public void read(long from, int max, int maxBytes, Reading reading) {
         long limit = end;
-        reads.answer(
+        storeReader.submit(
                 () -> new Page(max, maxBytes).read(Math.max(from, start), limit),
-                new Reads.Answer<List<Entry>>() {
+                new StoreReader.Callback<List<Entry>>() {
                     @Override
                     public void read(List<Entry> found) {
                         reading.read(found, limit);
@@ -287,9 +293,9 @@ public final class RocksDbLog implements Log {
     @Override
     public void cursor(String reader, CursorReading reading) {
         byte[] key = key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
-        reads.answer(
-                () -> reads.byKey(Kind.CURSOR, List.of(key)),
-                new Reads.Answer<List<Store.Entry>>() {
+        storeReader.submit(
+                () -> storeReader.byKey(Kind.CURSOR, List.of(key)),
+                new StoreReader.Callback<List<Store.Entry>>() {
                     @Override
                     public void read(List<Store.Entry> found) {
                         reading.read(found.isEmpty() ? null : decode(found.getFirst().value()));
@@ -325,6 +331,20 @@ public final class RocksDbLog implements Log {
         return key(name, META, new byte[0]);
     }
 
+    /** The name of the log that a key belongs to; empty if the key is too short to have one. */
+    static byte[] nameIn(byte[] key) {
+        int end =
+                key.length < Short.BYTES
+                        ? Integer.MAX_VALUE
+                        : Short.BYTES + ByteBuffer.wrap(key).getChar();
+        return end > key.length ? new byte[0] : Arrays.copyOfRange(key, Short.BYTES, end);
+    }
+
+    /** Reads the value of a {@link #metaKey}. */
+    static long firstOffsetIn(byte[] meta) {
+        return ByteBuffer.wrap(meta).getLong(Long.BYTES);
+    }
+
     static byte[] recordKey(byte[] name, long offset) {
         return ByteBuffer.allocate(Short.BYTES + name.length + Long.BYTES)
                 .putShort((short) name.length)
@@ -333,15 +353,15 @@ public final class RocksDbLog implements Log {
                 .array();
     }
 
-    private byte[] key(int sort, byte[] rest) {
-        return key(name, sort, rest);
+    private byte[] key(int type, byte[] rest) {
+        return key(name, type, rest);
     }
 
-    private static byte[] key(byte[] name, int sort, byte[] rest) {
+    private static byte[] key(byte[] name, int type, byte[] rest) {
         return ByteBuffer.allocate(Short.BYTES + name.length + 1 + rest.length)
                 .putShort((short) name.length)
                 .put(name)
-                .put((byte) sort)
+                .put((byte) type)
                 .put(rest)
                 .array();
     }
@@ -361,7 +381,8 @@ public final class RocksDbLog implements Log {
             long at = from;
             int wanted = 1;
             while (at < limit && entries.size() < max) {
-                List<Store.Entry> chunks = reads.range(Kind.LOG, record(at), record(limit), wanted);
+                List<Store.Entry> chunks =
+                        storeReader.range(Kind.LOG, record(at), record(limit), wanted);
                 for (Store.Entry chunk : chunks) {
                     if (!LogChunk.read(chunk.key(), chunk.value(), at, this::add)) {
                         return entries;
@@ -386,31 +407,31 @@ public final class RocksDbLog implements Log {
         }
     }
 
-    /** Something done to the log when its turn comes. */
-    private abstract class Work extends Submission {
+    /** A change to the log, applied in queue order on the storage thread. */
+    private abstract class LogWrite extends WriteRequest {
         private final Batch batch = new Batch();
         private final Answer answer;
         private @Nullable Refusal refusal;
         private long result;
 
-        /** Clears what a failed write may have left. */
-        boolean mends;
+        /** This request deletes the records that a failed write may have left. */
+        boolean truncatesTail;
 
-        /** Where the log was before this, and is again if this fails. */
+        /** The state to restore if this request fails. */
         private long nextBefore;
 
         private long firstBefore;
         private long ownerBefore;
 
-        Work(long bytes, Answer answer) {
+        LogWrite(long bytes, Answer answer) {
             super(bytes);
             this.answer = answer;
         }
 
-        /** Whether it is the owner who wants it. */
+        /** False if the epoch of the caller is fenced. */
         abstract boolean isAllowed();
 
-        /** Writes down what is to be done; returns the answer. */
+        /** Adds the change to the batch; returns the offset to answer with. */
         abstract long fill(Batch batch);
 
         @Override
@@ -444,7 +465,7 @@ public final class RocksDbLog implements Log {
                 answer.refused(reason);
                 return;
             }
-            torn &= !mends;
+            dirtyTail &= !truncatesTail;
             end = Math.max(end, next);
             start = first;
             answer.done(result);
@@ -452,7 +473,7 @@ public final class RocksDbLog implements Log {
 
         @Override
         void failed(Failure failure) {
-            torn |= failure.cause() == Failure.Cause.UNKNOWN;
+            dirtyTail |= failure.cause() == Failure.Cause.UNKNOWN;
             answer.refused(new Refusal.Failed(failure));
         }
     }

@@ -14,18 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The store, and the logs in it, on RocksDB: one directory, one process, one thread that writes
- * groups ({@link GroupCommit}), one that reads ({@link Reads}). Safe for any thread. Answers must
- * not close it.
+ * The store and its logs on RocksDB, with one writer thread ({@link GroupCommit}) and one reader
+ * thread ({@link StoreReader}). Thread-safe. Callbacks must not close it.
  */
 public final class RocksDbStore implements Store, AutoCloseable {
     private final StorageSettings settings;
     private final Database database;
-    private final Gate gate = new Gate();
-    private final Health health;
-    private final Writer writer;
+    private final CloseGuard guard = new CloseGuard();
+    private final StoreHealth health;
+    private final BatchWriter writer;
     private final GroupCommit commits;
-    private final Reads reads;
+    private final StoreReader storeReader;
 
     /** Null if this store writes its database itself, and so owns it. */
     private final @Nullable Replicator replicator;
@@ -36,40 +35,41 @@ public final class RocksDbStore implements Store, AutoCloseable {
             StorageSettings settings,
             Database database,
             FreeSpace space,
-            Writer.Sink sink,
+            BatchWriter.Sink sink,
             @Nullable Replicator replicator) {
         this.replicator = replicator;
         this.settings = settings;
         this.database = database;
-        this.health = new Health(space, settings.reserve());
-        this.writer = new Writer(database.columns(), sink, settings.sync());
-        this.commits =
-                new GroupCommit(writer, health, new Relief(database, gate), settings.queueLimit());
-        this.reads = new Reads(database, gate);
+        this.health = new StoreHealth(space, settings.reserve(), this::nodesNearlyFull);
+        this.writer = new BatchWriter(database.columns(), sink, settings.sync());
+        this.commits = new GroupCommit(writer, health, database.reclaimer(), settings.queueLimit());
+        this.storeReader =
+                new StoreReader(
+                        database, guard, replicator == null ? () -> {} : replicator::readFailed);
     }
 
     /**
-     * Opens the store in a directory, or makes one in an empty directory.
+     * Opens the store in a directory, or creates one in an empty directory.
      *
-     * @throws StoreException when the directory holds something else, is in use, is damaged or of a
-     *     newer version; nothing in it is changed then
+     * @throws StoreException if the directory has other content, is in use, is damaged or has a
+     *     newer format; it is left unchanged
      */
     public static RocksDbStore open(StorageSettings settings) {
         return open(settings, null, UnaryOperator.identity());
     }
 
-    /** For tests: with another disk to look at, and something between the writer and RocksDB. */
+    /** For tests: replaces the measurement of free space and intercepts writes. */
     static RocksDbStore open(
             StorageSettings settings,
             @Nullable FreeSpace space,
-            UnaryOperator<Writer.Sink> between) {
+            UnaryOperator<BatchWriter.Sink> interceptor) {
         Database database = Database.open(settings);
         try {
             FreeSpace disk = space == null ? FreeSpace.of(settings.directory()) : space;
             ReplicaDatabase.detach(settings.directory());
             RocksDbStore store =
                     new RocksDbStore(
-                            settings, database, disk, between.apply(database::write), null);
+                            settings, database, disk, interceptor.apply(database::write), null);
             store.commits.start();
             return store;
         } catch (IOException e) {
@@ -95,19 +95,19 @@ public final class RocksDbStore implements Store, AutoCloseable {
     @Override
     public void write(Batch batch, Commit commit) {
         batch.lend();
-        commits.submit(Submission.of(batch, commit));
+        commits.submit(WriteRequest.of(batch, commit));
     }
 
     @Override
     public void forEach(Kind kind, Visitor visitor, Progress progress) {
-        reads.forEach(kind, visitor, progress);
+        storeReader.forEach(kind, visitor, progress);
     }
 
     @Override
     public void read(Kind kind, byte[] from, byte @Nullable [] to, int max, Reading reading) {
-        reads.answer(
-                () -> reads.range(kind, from, to, max == Integer.MAX_VALUE ? max : max + 1),
-                new Reads.Answer<List<Entry>>() {
+        storeReader.submit(
+                () -> storeReader.range(kind, from, to, max == Integer.MAX_VALUE ? max : max + 1),
+                new StoreReader.Callback<List<Entry>>() {
                     @Override
                     public void read(List<Entry> found) {
                         boolean more = found.size() > max;
@@ -123,9 +123,9 @@ public final class RocksDbStore implements Store, AutoCloseable {
 
     @Override
     public void get(Kind kind, List<byte[]> keys, Reading reading) {
-        reads.answer(
-                () -> reads.byKey(kind, keys),
-                new Reads.Answer<List<Entry>>() {
+        storeReader.submit(
+                () -> storeReader.byKey(kind, keys),
+                new StoreReader.Callback<List<Entry>>() {
                     @Override
                     public void read(List<Entry> found) {
                         reading.read(found, false);
@@ -144,6 +144,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return outage == null ? health.state() : outage;
     }
 
+    /** Internal. See {@link Replicator#nodesNearlyFull}; empty for an unreplicated store. */
+    public String nodesNearlyFull() {
+        return replicator == null ? "" : replicator.nodesNearlyFull();
+    }
+
     @Override
     public long queuedBytes() {
         return commits.queuedBytes();
@@ -155,17 +160,17 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /**
-     * A log of this name in this store, the same each time; its appends share the groups and the
-     * syncs of everything else.
+     * The log of this name, always the same instance. Its appends share group commits with all
+     * other writes.
      */
     public RocksDbLog log(String name) {
-        return logs.computeIfAbsent(name, n -> RocksDbLog.open(n, commits, reads, gate));
+        return logs.computeIfAbsent(name, n -> RocksDbLog.open(n, commits, storeReader, guard));
     }
 
-    /** How much there is of each kind; estimates that cost nothing. */
+    /** Cheap size estimates for each kind. */
     public List<KindSize> sizes() {
         try {
-            return gate.pass(this::measure);
+            return guard.run(this::measure);
         } catch (RocksDBException e) {
             throw new StoreException("cannot measure the store: " + e.getMessage(), e);
         }
@@ -185,40 +190,45 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return sizes;
     }
 
+    /** For tests, which do not wait for its timer. */
+    SpaceReclaimer reclaimer() {
+        return database.reclaimer();
+    }
+
     /** Committed writes that were found missing when the store was opened. */
     public DataLoss loss() {
         return database.loss();
     }
 
-    /** What the storage thread did since the start. */
+    /** The counters of the storage thread. */
     public Activity activity() {
         return commits.activity();
     }
 
     /**
-     * Makes a store of what is committed now, while this one goes on. Costs little on the same file
-     * system, where files are linked.
+     * Backs up the committed state while the store stays in use. On the same file system this only
+     * creates hard links.
      *
-     * @param target does not exist, or is an empty directory
+     * @param target must not exist or must be an empty directory
      */
     public void backup(Path target) {
         backup(target, () -> {});
     }
 
-    /** The same; the backup becomes valid only after {@code addParts} has completed it. */
+    /** Like {@link #backup(Path)}; the backup becomes valid only after {@code addParts} has run. */
     public void backup(Path target, Runnable addParts) {
-        Backup.make(database, gate, target, addParts);
+        Backup.create(database, guard, target, addParts);
     }
 
-    /** Commits what is queued, answers what was asked, closes; idempotent. */
+    /** Completes the queued writes and reads, then closes. Idempotent. */
     @Override
     public void close() {
         if (replicator != null) {
             replicator.closing();
         }
         commits.close();
-        reads.close();
-        gate.close(
+        storeReader.close();
+        guard.close(
                 () -> {
                     writer.close();
                     if (replicator == null) {

@@ -3,14 +3,14 @@ package io.rotamq.storage;
 import java.nio.file.Path;
 
 /**
- * Where and how the store keeps what it has.
+ * The location and limits of a store. Sizes are in bytes.
  *
- * @param directory belongs to the store alone; made if it does not exist
- * @param reserve while less of the disk is free, only what deletes or is essential is taken; bytes
- * @param queueLimit where those who write begin to wait, in bytes that are not committed
- * @param writeBuffers memory for what is not in files yet, of all kinds together; bytes
- * @param blockCache memory for what was read, filters and indexes included; bytes
- * @param openFiles table files that may be open at once
+ * @param directory used by the store alone; created if it does not exist
+ * @param reserve with less free disk space, only deletions and essential writes are accepted
+ * @param queueLimit uncommitted bytes at which writers block
+ * @param writeBuffers memory for the memtables of all column families
+ * @param blockCache memory for cached blocks, including filters and indexes
+ * @param openFiles SST files that may be open at once
  */
 public record StorageSettings(
         Path directory,
@@ -34,7 +34,7 @@ public record StorageSettings(
         this(directory, sync, reserve, queueLimit, writeBuffers, blockCache, OPEN_FILES);
     }
 
-    /** What fits a small machine: about 120 MiB of memory outside the heap. */
+    /** Defaults for a small machine: about 120 MiB of native memory. */
     public static StorageSettings of(Path directory, Sync sync) {
         return new StorageSettings(directory, sync, 1024 * MIB, 64 * MIB, 64 * MIB, 32 * MIB);
     }

@@ -6,7 +6,6 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.ManifestCheck;
 import io.rotamq.storage.integrity.RecyclableHeaders;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,41 +26,43 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * What a store holds at the moment when it is opened, while a broker may be working on it: takes no
- * lock and changes no file. Used by one thread.
+ * A read-only snapshot of a store that a running broker may have open. It takes no lock and changes
+ * no file. Used by one thread.
  */
 public final class StoreView implements AutoCloseable {
-    /** A broker may remove a file between the look at the list of files and its opening. */
+    /**
+     * A running broker may delete a file after the manifest is read and before the file is opened.
+     */
     private static final int ATTEMPTS = 20;
 
     private final RocksDB rocks;
-    private final Quiet quiet;
+    private final SilentLogger logger;
     private final DBOptions options;
     private final ColumnFamilyOptions columnOptions;
     private final List<ColumnFamilyHandle> handles;
     private final Map<Kind, ColumnFamilyHandle> columns = new EnumMap<>(Kind.class);
 
-    /** Without one RocksDB begins a log file among those of the broker. */
-    private static final class Quiet extends Logger {
-        Quiet() {
+    /** Without a logger, RocksDB would create an info log in the broker's directory. */
+    private static final class SilentLogger extends Logger {
+        SilentLogger() {
             super(InfoLogLevel.FATAL_LEVEL);
         }
 
         @Override
         protected void log(InfoLogLevel level, String message) {
-            // What matters comes as an exception.
+            // Errors are also thrown as exceptions.
         }
     }
 
     private StoreView(
             RocksDB rocks,
-            Quiet quiet,
+            SilentLogger logger,
             DBOptions options,
             ColumnFamilyOptions columnOptions,
             List<ColumnFamilyHandle> handles)
             throws RocksDBException {
         this.rocks = rocks;
-        this.quiet = quiet;
+        this.logger = logger;
         this.options = options;
         this.columnOptions = columnOptions;
         this.handles = handles;
@@ -76,36 +77,36 @@ public final class StoreView implements AutoCloseable {
     }
 
     /**
-     * Opens a store for looking.
+     * Opens a store read-only.
      *
-     * @throws StoreException when there is none, or one that this version does not know
+     * @throws StoreException if the directory holds no store, or one of another format version
      */
     public static StoreView open(Path directory) {
         try {
-            int version = Premises.version(directory);
-            if (version != Premises.VERSION) {
+            int version = StoreDirectory.version(directory);
+            if (version != StoreDirectory.VERSION) {
                 throw new StoreException(
-                        "%s has format %d: start RotaMQ on it once, then look"
+                        "%s has format %d: start RotaMQ on it once, then try again"
                                 .formatted(directory, version));
             }
-            if (!RecyclableHeaders.affectedLogs(Premises.database(directory)).isEmpty()) {
+            if (!RecyclableHeaders.affectedLogs(StoreDirectory.database(directory)).isEmpty()) {
                 throw new StoreException(
-                        "%s has a torn or damaged write-ahead log: start RotaMQ on it once, then look"
+                        "%s has a torn or damaged write-ahead log: start RotaMQ on it once, then try again"
                                 .formatted(directory));
             }
         } catch (IOException e) {
             throw new StoreException("cannot use " + directory + ": " + e, e);
         }
         RocksDB.loadLibrary();
-        String path = Premises.database(directory).toString();
+        String path = StoreDirectory.database(directory).toString();
         for (int attempt = 1; ; attempt++) {
             try {
-                ManifestCheck.verify(Premises.database(directory));
-                return attempt(path);
+                ManifestCheck.verify(StoreDirectory.database(directory));
+                return openReadOnly(path);
             } catch (IOException | RocksDBException e) {
                 if (attempt == ATTEMPTS) {
                     throw new StoreException(
-                            "cannot look at %s while it changes, or it is damaged; look at a backup: %s"
+                            "cannot read %s, which is changing too fast or is damaged; inspect a backup: %s"
                                     .formatted(directory, e.getMessage()),
                             e);
                 }
@@ -113,20 +114,20 @@ public final class StoreView implements AutoCloseable {
         }
     }
 
-    private static StoreView attempt(String path) throws RocksDBException {
-        Quiet quiet = new Quiet();
+    private static StoreView openReadOnly(String path) throws RocksDBException {
+        SilentLogger logger = new SilentLogger();
         DBOptions options = new DBOptions().setMaxOpenFiles(-1);
-        options.setLogger(quiet);
+        options.setLogger(logger);
         ColumnFamilyOptions column = new ColumnFamilyOptions();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             List<ColumnFamilyDescriptor> descriptors = descriptors(path, column);
             RocksDB rocks = RocksDB.openReadOnly(options, path, descriptors, handles);
-            return new StoreView(rocks, quiet, options, column, handles);
+            return new StoreView(rocks, logger, options, column, handles);
         } catch (RocksDBException e) {
             column.close();
             options.close();
-            quiet.close();
+            logger.close();
             throw e;
         }
     }
@@ -142,7 +143,7 @@ public final class StoreView implements AutoCloseable {
         return descriptors;
     }
 
-    /** Shows all entries of a kind in the order of their keys. */
+    /** Visits all entries of a kind in key order. */
     public void forEach(Kind kind, Visitor visitor) {
         ColumnFamilyHandle column = columns.get(kind);
         if (column == null) {
@@ -160,12 +161,12 @@ public final class StoreView implements AutoCloseable {
         }
     }
 
-    /** How many records of a log this store holds; the time does not depend on that. */
+    /** The number of records that a log has in this store, found without a scan. */
     public long records(String log) {
         byte[] name = log.getBytes(StandardCharsets.UTF_8);
         try (RocksIterator chunks = rocks.newIterator(columns.get(Kind.LOG))) {
             byte[] meta = rocks.get(columns.get(Kind.CURSOR), RocksDbLog.metaKey(name));
-            long first = meta == null ? 0 : ByteBuffer.wrap(meta).getLong(Long.BYTES);
+            long first = meta == null ? 0 : RocksDbLog.firstOffsetIn(meta);
             chunks.seekForPrev(RocksDbLog.recordKey(name, Long.MAX_VALUE));
             chunks.status();
             boolean found =
@@ -179,7 +180,7 @@ public final class StoreView implements AutoCloseable {
         }
     }
 
-    /** Bytes of a kind in tables, compressed; what is only in log files does not count. */
+    /** The compressed size of a kind's SST files, without the write-ahead log. */
     public long fileBytes(Kind kind) {
         ColumnFamilyHandle column = columns.get(kind);
         try {
@@ -197,6 +198,6 @@ public final class StoreView implements AutoCloseable {
         rocks.close();
         columnOptions.close();
         options.close();
-        quiet.close();
+        logger.close();
     }
 }

@@ -1,9 +1,9 @@
 package io.rotamq.storage;
 
-/** When something counts as committed. */
+/** When a write counts as committed. */
 public enum Sync {
-    /** When it is on the disk: survives a power cut. */
+    /** After fsync: survives a power cut. */
     COMMIT,
-    /** When the operating system has it: survives the death of the process. */
+    /** Once the operating system has it: survives a crash of the process. */
     OS
 }

@@ -33,7 +33,7 @@ final class WalQuarantine {
     /** Links the log files aside; those of an interrupted recovery stay. */
     void prepare() {
         try {
-            for (Path log : list(Premises.database(store), "*.log")) {
+            for (Path log : list(StoreDirectory.database(store), "*.log")) {
                 Path link = pending.resolve(log.getFileName());
                 if (Files.size(log) > 0 && !Files.exists(link)) {
                     Files.createDirectories(pending);
@@ -69,7 +69,7 @@ final class WalQuarantine {
         LOG.error("{}; what remains of the log is kept in {}", report, target);
         Files.writeString(Files.createDirectories(pending).resolve("report.txt"), report + "\n");
         Files.move(pending, target);
-        Premises.sync(store);
+        StoreDirectory.sync(store);
     }
 
     /** The directories kept by this and earlier recoveries. */

@@ -1,7 +1,6 @@
 /**
- * What is durable, on RocksDB: the core's {@code Store} and {@code Log}. One thread writes what all
- * shards hand over, in groups with one sync each; another reads. Knows the core's ports and nothing
- * else of the broker.
+ * The core's {@code Store} and {@code Log} ports on RocksDB. One thread writes the batches of all
+ * shards in group commits; another serves reads. Depends on no other part of the broker.
  */
 @NullMarked
 package io.rotamq.storage;

@@ -130,7 +130,7 @@ class DamagedLogTest {
     @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
     void refusesAManifestWithARecyclableType() throws IOException {
         copy(crashed, directory);
-        Path db = Premises.database(directory);
+        Path db = StoreDirectory.database(directory);
         Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
         Files.write(manifest, tornTail(5), StandardOpenOption.APPEND);
         assertThatThrownBy(this::recover).hasMessageContaining("is damaged: restore a backup");
@@ -173,7 +173,7 @@ class DamagedLogTest {
     @Test
     void refusesAManifestWhoseDamagedLengthLooksLikeATornTail() throws IOException {
         copy(crashed, directory);
-        Path db = Premises.database(directory);
+        Path db = StoreDirectory.database(directory);
         Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
         byte[] intact = Files.readAllBytes(manifest);
         byte[] damaged = intact.clone();
@@ -207,7 +207,7 @@ class DamagedLogTest {
 
     /** Copies a store as SIGKILL would leave it; returns the log files of the copy. */
     private static List<Path> copy(Path from, Path to) throws IOException {
-        for (String name : List.of(Premises.FORMAT, CommitWatermark.FILE, "db")) {
+        for (String name : List.of(StoreDirectory.FORMAT, CommitWatermark.FILE, "db")) {
             Files.copy(from.resolve(name), to.resolve(name));
         }
         for (Path file : files(from)) {
@@ -217,7 +217,7 @@ class DamagedLogTest {
     }
 
     private static List<Path> files(Path store) throws IOException {
-        try (Stream<Path> files = Files.list(Premises.database(store))) {
+        try (Stream<Path> files = Files.list(StoreDirectory.database(store))) {
             return files.sorted().toList();
         }
     }

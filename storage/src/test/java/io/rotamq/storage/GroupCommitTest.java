@@ -27,7 +27,7 @@ class GroupCommitTest {
     private static final long LIMIT = 10_000;
 
     @TempDir Path directory;
-    private final CountDownLatch gate = new CountDownLatch(1);
+    private final CountDownLatch guard = new CountDownLatch(1);
     private final List<Boolean> writes = new CopyOnWriteArrayList<>();
     private final List<String> told = new CopyOnWriteArrayList<>();
     private volatile @Nullable Error fault;
@@ -54,7 +54,7 @@ class GroupCommitTest {
 
     private void awaitGate() throws RocksDBException {
         try {
-            gate.await();
+            guard.await();
         } catch (InterruptedException e) {
             throw new RocksDBException(e.toString());
         }
@@ -62,7 +62,7 @@ class GroupCommitTest {
 
     @AfterEach
     void close() {
-        gate.countDown();
+        guard.countDown();
         store.close();
     }
 
@@ -72,7 +72,7 @@ class GroupCommitTest {
         for (int i = 0; i < 50; i++) {
             write(put("k" + i, 10));
         }
-        gate.countDown();
+        guard.countDown();
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 51);
         assertThat(writes).hasSizeLessThanOrEqualTo(3).containsOnly(true);
         Activity activity = store.activity();
@@ -85,7 +85,7 @@ class GroupCommitTest {
     @Test
     void aGroupTooLargeForOneWriteSharesTheSync() {
         write(put("first", 1));
-        gate.countDown();
+        guard.countDown();
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 1);
         writes.clear();
         Batch large = put("large", 3 << 20);
@@ -112,7 +112,7 @@ class GroupCommitTest {
                 .until(() -> writer.getState() == Thread.State.WAITING);
         assertThat(handedOver.get()).isBetween(9, 12);
         assertThat(store.queuedBytes()).isGreaterThanOrEqualTo(store.queueLimit());
-        gate.countDown();
+        guard.countDown();
         writer.join();
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 30);
         assertThat(store.queuedBytes()).isZero();
@@ -120,7 +120,7 @@ class GroupCommitTest {
 
     @Test
     void anAnswerMayWriteWithoutWaitingForItself() {
-        gate.countDown();
+        guard.countDown();
         write(
                 put("first", 20_000),
                 failure -> {
@@ -140,7 +140,7 @@ class GroupCommitTest {
                     throw new AssertionError("a fault of the listener");
                 });
         write(put("second", 1));
-        gate.countDown();
+        guard.countDown();
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 2);
         write(put("third", 1));
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 3);
@@ -152,7 +152,7 @@ class GroupCommitTest {
         for (int i = 0; i < 3; i++) {
             write(put("k" + i, 1));
         }
-        gate.countDown();
+        guard.countDown();
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 3);
         assertThat(told).first().isEqualTo("UNKNOWN");
         assertThat(store.state())
@@ -179,7 +179,7 @@ class GroupCommitTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> writers.stream().allMatch(w -> w.getState() == Thread.State.WAITING));
         Thread closing = Thread.ofPlatform().start(store::close);
-        gate.countDown();
+        guard.countDown();
         closing.join();
         for (Thread writer : writers) {
             writer.join();

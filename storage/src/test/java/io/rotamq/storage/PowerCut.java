@@ -60,7 +60,8 @@ public final class PowerCut {
     }
 
     /** On the storage thread. */
-    private void write(Writer.Sink sink, WriteBatch part, boolean sync) throws RocksDBException {
+    private void write(BatchWriter.Sink sink, WriteBatch part, boolean sync)
+            throws RocksDBException {
         if (dark) {
             throw new RocksDBException("no power");
         }

@@ -5,26 +5,23 @@ import io.rotamq.core.port.Store.Commit;
 import io.rotamq.core.port.Store.Failure;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Something for the storage thread to write and to answer. All but the construction happens on that
- * thread.
- */
-abstract class Submission {
+/** A write that is queued for the storage thread. Its methods run on that thread. */
+abstract class WriteRequest {
     private final long bytes;
 
-    /** Set when the group goes on without it. */
+    /** Set if the request is left out of its group commit. */
     private @Nullable Failure failure;
 
     /**
-     * @param bytes what it counts for while it is queued
+     * @param bytes its size for the queue limit
      */
-    Submission(long bytes) {
+    WriteRequest(long bytes) {
         this.bytes = bytes;
     }
 
-    /** What a shard hands over. */
-    static Submission of(Batch batch, Commit commit) {
-        return new Submission(batch.size()) {
+    /** A request that writes a ready batch. */
+    static WriteRequest of(Batch batch, Commit commit) {
+        return new WriteRequest(batch.size()) {
             @Override
             Batch batch() {
                 return batch;
@@ -48,10 +45,12 @@ abstract class Submission {
         return bytes;
     }
 
-    /** Its turn has come: what is decided only now enters the batch. */
+    /**
+     * Called in queue order just before the write, to add entries that depend on earlier requests.
+     */
     void prepare() {}
 
-    /** It will not be written after all: what was decided is taken back, the last one first. */
+    /** Reverts {@link #prepare} if the request is not written. Called in reverse queue order. */
     void undo() {}
 
     abstract Batch batch();
@@ -68,8 +67,8 @@ abstract class Submission {
         return failure != null;
     }
 
-    /** Tells the one who waits. */
-    final void tell() {
+    /** Reports the result to the submitter. */
+    final void complete() {
         Failure reason = failure;
         if (reason == null) {
             committed();

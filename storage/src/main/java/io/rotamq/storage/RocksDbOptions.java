@@ -18,14 +18,14 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's options, for two cores and little memory: outside the heap it takes the write buffers,
- * the block cache (which the indexes and filters live in) and some MiB. Open as long as the
+ * RocksDB's options, tuned for two cores and little memory. Native memory is the write buffers, the
+ * block cache (which includes indexes and filters) and a few MiB. Must stay open as long as the
  * database.
  */
-final class Tuning implements AutoCloseable {
+final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
-    /** What comes and goes all the time. */
+    /** Kinds whose entries are usually deleted soon after they are written. */
     private static final Set<Kind> QUEUES =
             EnumSet.of(
                     Kind.MESSAGE, Kind.DELIVERY, Kind.INBOUND, Kind.REPLAY, Kind.BACKLOG, Kind.LOG);
@@ -34,8 +34,8 @@ final class Tuning implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(10);
 
     /**
-     * A queue leaves tombstones where it was; a file that is half of them is compacted soon, so
-     * that a scan does not wade through them and the disk gets its space back.
+     * Consuming a queue leaves tombstones. Compacting files that are half tombstones keeps scans
+     * fast and frees disk space.
      */
     private final TablePropertiesCollectorFactory deletions =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
@@ -45,7 +45,7 @@ final class Tuning implements AutoCloseable {
     private final ColumnFamilyOptions queue;
     private final ColumnFamilyOptions table;
 
-    Tuning(StorageSettings settings) {
+    RocksDbOptions(StorageSettings settings) {
         cache = new LRUCache(settings.blockCache());
         database = database(settings);
         queue = tuned(queues(), settings);
@@ -61,13 +61,13 @@ final class Tuning implements AutoCloseable {
     }
 
     private static DBOptions database(StorageSettings settings) {
-        // Otherwise a missing log file goes unnoticed if a later one exists. It has no setter.
+        // Otherwise a missing WAL file goes unnoticed if a later one exists. It has no setter.
         Properties verifyLogs = new Properties();
         verifyLogs.setProperty("track_and_verify_wals_in_manifest", "true");
         return DBOptions.getDBOptionsFromProps(verifyLogs)
                 .setCreateMissingColumnFamilies(true)
                 .setDbWriteBufferSize(settings.writeBuffers())
-                // A kind that is written rarely must not keep old log files alive for ever.
+                // A rarely written column family must not keep old WAL files for ever.
                 .setMaxTotalWalSize(4 * settings.writeBuffers())
                 .setMaxBackgroundJobs(2)
                 .setMaxSubcompactions(1)
@@ -82,7 +82,7 @@ final class Tuning implements AutoCloseable {
                 .setStatsDumpPeriodSec(0);
     }
 
-    /** RocksDB's Java binding knows this option only where all options are together. */
+    /** The Java binding has this column family option only on the combined {@link Options}. */
     private ColumnFamilyOptions queues() {
         try (Options all = new Options()) {
             all.setTablePropertiesCollectorFactory(List.of(deletions));

@@ -10,37 +10,37 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Puts batches into RocksDB's form and writes them, the last of a group with a sync. Owned by the
- * storage thread. A batch goes through two buffers outside the heap, so that an entry costs one
- * native call and no object.
+ * Converts batches to RocksDB write batches and writes them, with one sync per group commit. Owned
+ * by the storage thread. Keys and values pass through two reused direct buffers, so an entry costs
+ * one native call and no allocation.
  */
-final class Writer implements Batch.Visitor, AutoCloseable {
-    /** Native memory of a group; a larger one is written in parts, which share the sync. */
-    private static final long PART = 1 << 20;
+final class BatchWriter implements Batch.Visitor, AutoCloseable {
+    /** Bounds native memory: a larger group is written in several parts with one sync. */
+    private static final long MAX_PART_BYTES = 1 << 20;
 
-    private static final byte[] PROOF = new byte[1];
+    private static final byte[] PROBE = new byte[1];
 
-    private static final int INITIAL = 1 << 12;
+    private static final int INITIAL_BUFFER_BYTES = 1 << 12;
 
-    /** A buffer beyond this is not kept for the next entry. */
-    private static final int KEPT = 1 << 20;
+    /** A larger value buffer is dropped after use. */
+    private static final int MAX_BUFFER_BYTES = 1 << 20;
 
     private final Map<Kind, ColumnFamilyHandle> columns;
     private final Sink sink;
     private final WriteBatch part = new WriteBatch();
     private final boolean synced;
-    private ByteBuffer key = ByteBuffer.allocateDirect(INITIAL);
-    private ByteBuffer value = ByteBuffer.allocateDirect(INITIAL);
+    private ByteBuffer key = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
+    private ByteBuffer value = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
 
-    /** Something was written since the last sync, if only by a part. */
+    /** A part of this group has been written without a sync. */
     private boolean dirty;
 
-    /** Where the storage thread writes to; tests come between. */
+    /** The destination of writes: RocksDB, a replication group, or a test that injects faults. */
     interface Sink {
         void write(WriteBatch part, boolean sync) throws RocksDBException;
     }
 
-    Writer(Map<Kind, ColumnFamilyHandle> columns, Sink sink, Sync sync) {
+    BatchWriter(Map<Kind, ColumnFamilyHandle> columns, Sink sink, Sync sync) {
         this.columns = columns;
         this.sink = sink;
         this.synced = sync == Sync.COMMIT;
@@ -48,7 +48,7 @@ final class Writer implements Batch.Visitor, AutoCloseable {
 
     /** Adds a batch to the group. */
     void add(Batch batch) throws RocksDBException {
-        if (part.getDataSize() > PART) {
+        if (part.getDataSize() > MAX_PART_BYTES) {
             sink.write(part, false);
             part.clear();
             dirty = true;
@@ -60,7 +60,7 @@ final class Writer implements Batch.Visitor, AutoCloseable {
         }
     }
 
-    /** Writes the group; from now on it is durable. */
+    /** Writes the rest of the group, which is committed when this returns. */
     void commit() throws RocksDBException {
         if (part.count() > 0 || dirty) {
             sink.write(part, synced);
@@ -69,16 +69,16 @@ final class Writer implements Batch.Visitor, AutoCloseable {
         }
     }
 
-    /** Writes something that changes nothing, to see whether the disk takes it. */
-    void prove() throws RocksDBException {
+    /** Writes a no-op to the write-ahead log, to test whether the disk accepts writes. */
+    void probe() throws RocksDBException {
         part.clear();
-        part.putLogData(PROOF);
+        part.putLogData(PROBE);
         sink.write(part, synced);
         part.clear();
     }
 
-    /** Forgets the group. What was written of it may be there or not. */
-    void abandon() {
+    /** Discards the group. Parts that were already written may or may not persist. */
+    void discard() {
         part.clear();
         dirty = false;
     }
@@ -86,21 +86,21 @@ final class Writer implements Batch.Visitor, AutoCloseable {
     @Override
     public void put(
             Kind kind, byte[] array, int keyAt, int keyLength, int valueAt, int valueLength) {
-        key = filled(key, array, keyAt, keyLength);
-        value = filled(value, array, valueAt, valueLength);
+        key = copyInto(key, array, keyAt, keyLength);
+        value = copyInto(value, array, valueAt, valueLength);
         try {
             part.put(column(kind), key, value);
         } catch (RocksDBException e) {
             throw new NativeFailure(e);
         }
-        if (value.capacity() > KEPT) {
-            value = ByteBuffer.allocateDirect(INITIAL);
+        if (value.capacity() > MAX_BUFFER_BYTES) {
+            value = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
     }
 
     @Override
     public void delete(Kind kind, byte[] array, int keyAt, int keyLength) {
-        key = filled(key, array, keyAt, keyLength);
+        key = copyInto(key, array, keyAt, keyLength);
         try {
             part.delete(column(kind), key);
         } catch (RocksDBException e) {
@@ -136,7 +136,7 @@ final class Writer implements Batch.Visitor, AutoCloseable {
         return column;
     }
 
-    private static ByteBuffer filled(ByteBuffer buffer, byte[] array, int at, int length) {
+    private static ByteBuffer copyInto(ByteBuffer buffer, byte[] array, int at, int length) {
         ByteBuffer target = buffer;
         if (length > target.capacity()) {
             target = ByteBuffer.allocateDirect(Math.max(length, 2 * target.capacity()));

@@ -5,44 +5,44 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.RocksDBException;
 
 /**
- * Lets many use the database, and closes it when nobody does: using it later would end the process,
- * not throw.
+ * Keeps the database from being closed while threads use it. A call to a closed RocksDB would crash
+ * the JVM instead of throwing.
  */
-final class Gate {
+final class CloseGuard {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private boolean closed;
 
-    /** What is done with the database. */
-    interface Use<T> {
-        T use() throws RocksDBException;
+    /** An operation on the open database. */
+    interface Operation<T> {
+        T run() throws RocksDBException;
     }
 
     /**
-     * Does something with the database.
+     * Runs an operation; several may run concurrently.
      *
-     * @throws StoreException when it is closed
+     * @throws StoreException if the database is closed
      */
-    <T> T pass(Use<T> use) throws RocksDBException {
+    <T> T run(Operation<T> operation) throws RocksDBException {
         lock.readLock().lock();
         try {
             if (closed) {
                 throw new StoreException("the store is closed");
             }
-            return use.use();
+            return operation.run();
         } finally {
             lock.readLock().unlock();
         }
     }
 
-    /** Waits for those inside; false if it was closed before. */
-    boolean close(Runnable then) {
+    /** Waits for running operations, then runs the action; false if already closed. */
+    boolean close(Runnable action) {
         lock.writeLock().lock();
         try {
             if (closed) {
                 return false;
             }
             closed = true;
-            then.run();
+            action.run();
             return true;
         } finally {
             lock.writeLock().unlock();

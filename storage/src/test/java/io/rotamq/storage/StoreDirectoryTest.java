@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PremisesTest {
+class StoreDirectoryTest {
     @TempDir Path temporary;
 
     @Test
@@ -62,7 +62,7 @@ class PremisesTest {
     void doesNotTakeLostFilesForANewStore() throws IOException {
         Path directory = filled();
         try (Stream<Path> files = Files.list(directory.resolve("db"))) {
-            files.forEach(PremisesTest::delete);
+            files.forEach(StoreDirectoryTest::delete);
         }
         refuses(directory, "has lost its files in db: restore a backup");
     }
@@ -76,7 +76,7 @@ class PremisesTest {
         Files.writeString(format, "\0\0\0\0");
         refuses(directory, "format is damaged: restore a backup");
         Files.writeString(format, "rotamq store 0\n");
-        refuses(directory, "no way from format 0 to 1");
+        refuses(directory, "cannot upgrade from format 0 to 1");
         Files.writeString(format, "rotamq store 1\n");
         open(directory).close();
     }

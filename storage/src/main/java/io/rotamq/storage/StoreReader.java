@@ -24,19 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reading. Scans run on the caller's thread; what shards ask for on one thread of their own, so
- * that neither they nor the storage thread wait for a disk.
+ * Reads the database. Full scans run on the caller's thread. Asynchronous reads run on a dedicated
+ * thread, so that neither shards nor the storage thread wait for them.
  */
-final class Reads {
-    private static final Logger LOG = LoggerFactory.getLogger(Reads.class);
+final class StoreReader {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreReader.class);
 
-    /** Progress is told once for so many entries. */
-    private static final int STEP = 1 << 14;
+    /** Entries between two progress reports. */
+    private static final int PROGRESS_INTERVAL = 1 << 14;
 
     private static final long READ_AHEAD = 2 << 20;
 
     private final Database database;
-    private final Gate gate;
+    private final CloseGuard guard;
+    private final Runnable onFailure;
     private final ThreadPoolExecutor thread =
             new ThreadPoolExecutor(
                     1,
@@ -46,56 +47,59 @@ final class Reads {
                     new LinkedBlockingQueue<>(),
                     Thread.ofPlatform().name("rotamq-storage-read").daemon().factory());
 
-    Reads(Database database, Gate gate) {
+    StoreReader(Database database, CloseGuard guard, Runnable onFailure) {
+        this.onFailure = onFailure;
         this.database = database;
-        this.gate = gate;
+        this.guard = guard;
     }
 
-    /** What was asked for, once it is there. */
-    interface Answer<T> {
+    /** Receives the result of an asynchronous read. */
+    interface Callback<T> {
         void read(T found);
 
         void failed(Failure failure);
     }
 
-    /** Reads on the thread for it, and answers there. */
-    <T> void answer(Gate.Use<T> use, Answer<T> answer) {
+    /** Runs a read and its callback on the reader thread. */
+    <T> void submit(CloseGuard.Operation<T> operation, Callback<T> callback) {
         try {
-            thread.execute(() -> run(use, answer));
+            thread.execute(() -> run(operation, callback));
         } catch (RejectedExecutionException e) {
-            LOG.debug("asked after the end: {}", e.getMessage());
-            answer.failed(new Failure(Failure.Cause.CLOSED, "the store is closed"));
+            LOG.debug("read after the store was closed: {}", e.getMessage());
+            callback.failed(new Failure(Failure.Cause.CLOSED, "the store is closed"));
         }
     }
 
-    /** The edge of the thread: who is answered and fails harms nobody else. */
-    private <T> void run(Gate.Use<T> use, Answer<T> answer) {
+    /** A failing callback must not affect later reads. */
+    private <T> void run(CloseGuard.Operation<T> operation, Callback<T> callback) {
         T found;
         try {
-            found = gate.pass(use);
+            found = guard.run(operation);
         } catch (StoreException e) {
-            answer.failed(new Failure(Failure.Cause.CLOSED, String.valueOf(e.getMessage())));
+            callback.failed(new Failure(Failure.Cause.CLOSED, String.valueOf(e.getMessage())));
             return;
         } catch (RocksDBException e) {
+            onFailure.run();
             LOG.error("cannot read the store", e);
-            answer.failed(new Failure(Failure.Cause.UNKNOWN, "cannot read: " + e.getMessage()));
+            callback.failed(new Failure(Failure.Cause.UNKNOWN, "cannot read: " + e.getMessage()));
             return;
         }
         try {
-            answer.read(found);
+            callback.read(found);
         } catch (RuntimeException e) {
-            LOG.error("who was told what was read failed", e);
+            LOG.error("the callback of a read failed", e);
         }
     }
 
     void forEach(Kind kind, Visitor visitor, Progress progress) {
         try {
-            gate.pass(
+            guard.run(
                     () -> {
                         scan(kind, visitor, progress);
                         return kind;
                     });
         } catch (RocksDBException e) {
+            onFailure.run();
             throw new StoreException(
                     "cannot read %s entries: %s".formatted(kind.label(), e.getMessage()), e);
         }
@@ -110,7 +114,7 @@ final class Reads {
                         database.rocks().newIterator(database.column(kind), options)) {
             for (entries.seekToFirst(); entries.isValid(); entries.next()) {
                 visitor.entry(entries.key(), entries.value());
-                if (++seen % STEP == 0) {
+                if (++seen % PROGRESS_INTERVAL == 0) {
                     progress.seen(kind, seen, Math.max(seen, estimate));
                 }
             }
@@ -119,7 +123,7 @@ final class Reads {
         progress.seen(kind, seen, seen);
     }
 
-    /** Entries from one key to before another; use inside the gate. */
+    /** Entries from {@code from} inclusive to {@code to} exclusive. Call within the guard. */
     List<Entry> range(Kind kind, byte[] from, byte @Nullable [] to, int max)
             throws RocksDBException {
         List<Entry> found = new ArrayList<>();
@@ -143,13 +147,12 @@ final class Reads {
         }
     }
 
-    /** Those of the keys that there are; use inside the gate. */
+    /** The entries of those keys that exist. Call within the guard. */
     List<Entry> byKey(Kind kind, List<byte[]> keys) throws RocksDBException {
         ColumnFamilyHandle column = database.column(kind);
         List<Entry> found = new ArrayList<>(keys.size());
         for (byte[] key : keys) {
-            // One by one: RocksDB's Java binding for many answers an error as if there were
-            // nothing.
+            // Not multiGet: its Java binding reports an error as a missing key.
             byte[] value = database.rocks().get(column, key);
             if (value != null) {
                 found.add(new Entry(key, value));
@@ -162,7 +165,7 @@ final class Reads {
         return database.rocks().get(database.column(kind), key);
     }
 
-    /** The last entry before a key, if there is one from another key on. */
+    /** Passes on the last entry between two keys, if there is one. */
     void last(Kind kind, byte[] from, byte[] before, Consumer<Entry> then) throws RocksDBException {
         try (ReadOptions options = new ReadOptions();
                 RocksIterator entries =
@@ -175,7 +178,7 @@ final class Reads {
         }
     }
 
-    /** Answers what was asked so far, and nothing any more. */
+    /** Completes the queued reads and refuses later ones. */
     void close() {
         thread.shutdown();
         boolean interrupted = false;

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The way of a store to a newer format, with formats that there are not yet. */
-class UpgradeTest {
+class FormatUpgradeTest {
     @TempDir Path directory;
 
     private final List<String> done = new ArrayList<>();
     private boolean power = true;
 
-    private final List<Upgrade> steps =
+    private final List<FormatUpgrade> steps =
             List.of(
                     store -> done.add("1 to 2"),
                     store -> {
@@ -37,7 +37,7 @@ class UpgradeTest {
     }
 
     private void upgrade(int from) throws IOException {
-        Upgrade.all(directory, from, steps);
+        FormatUpgrade.all(directory, from, steps);
     }
 
     private String format() throws IOException {
@@ -69,7 +69,7 @@ class UpgradeTest {
         for (int from : new int[] {0, 5}) {
             assertThatThrownBy(() -> upgrade(from))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("no way from format " + from + " to 4");
+                    .hasMessageContaining("cannot upgrade from format " + from + " to 4");
         }
         assertThat(done).isEmpty();
         assertThat(format()).isEqualTo("rotamq store 1");

@@ -16,22 +16,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a store, held by one process at a time:
+ * The directory of a store, locked by one process at a time:
  *
  * <pre>
- *     format   what this is, and in which version
- *     lock     held while the store is open; names the process
+ *     format   marks the directory as a store and gives its format version
+ *     lock     locked while the store is open; names the process
  *     db/      RocksDB's files
- *     native/  RocksDB's library
+ *     native/  RocksDB's native library
  *     watermark, damaged-…/  see CommitWatermark and WalQuarantine
  * </pre>
  *
- * <p>What is not such a directory is left alone. {@code format} comes last when a store is made
- * (before, it is {@code format.new}), so a store without files is never mistaken for a new one.
+ * <p>A directory with other content is never modified. While a store is being created it has {@code
+ * format.new}, and {@code format} is written last. So a store that has lost its files is never
+ * mistaken for a new one.
  */
-final class Premises implements AutoCloseable {
-    /** Goes up when what an older version wrote cannot be read as it is; see {@link Upgrade}. */
-    static final int VERSION = 1 + Upgrade.STEPS.size();
+final class StoreDirectory implements AutoCloseable {
+    /** Raised when a format change needs a {@link FormatUpgrade}. */
+    static final int VERSION = 1 + FormatUpgrade.STEPS.size();
 
     private static final String MAGIC = "rotamq store ";
     static final String FORMAT = "format";
@@ -42,21 +43,21 @@ final class Premises implements AutoCloseable {
     private final FileChannel channel;
     private boolean isNew;
 
-    private Premises(Path directory, FileChannel channel) {
+    private StoreDirectory(Path directory, FileChannel channel) {
         this.directory = directory;
         this.channel = channel;
     }
 
-    /** Takes possession of a store, or of an empty directory. */
-    static Premises enter(Path directory) throws IOException {
-        checkKind(directory);
+    /** Locks an existing store, or an empty directory for a new one. */
+    static StoreDirectory acquire(Path directory) throws IOException {
+        requireStoreOrEmpty(directory);
         create(directory);
-        Premises premises = new Premises(directory, lock(directory));
+        StoreDirectory storeDirectory = new StoreDirectory(directory, lock(directory));
         try {
-            premises.readFormat();
-            return premises;
+            storeDirectory.readFormat();
+            return storeDirectory;
         } catch (IOException | RuntimeException e) {
-            premises.close();
+            storeDirectory.close();
             throw e;
         }
     }
@@ -87,8 +88,11 @@ final class Premises implements AutoCloseable {
         return isNew;
     }
 
-    /** The store can be used: from now on its files must be there, and {@code lock} says whose. */
-    void complete() throws IOException {
+    /**
+     * Called once RocksDB is open: writes the process id into the lock file, and marks a new store
+     * as complete.
+     */
+    void markOpened() throws IOException {
         String name = "process " + ProcessHandle.current().pid();
         channel.truncate(0);
         channel.write(ByteBuffer.wrap(name.getBytes(StandardCharsets.ISO_8859_1)), 0);
@@ -99,12 +103,12 @@ final class Premises implements AutoCloseable {
         }
     }
 
-    /** Says that a directory holds a store; the files must be there and synced. */
+    /** Marks a directory as a store. Its files must be synced first. */
     static void writeFormat(Path directory) throws IOException {
         writeFormat(directory, VERSION);
     }
 
-    /** Says in which version of the format the files of a store are. */
+    /** Replaces the format version atomically. */
     static void writeFormat(Path directory, int version) throws IOException {
         Path written = directory.resolve("format.tmp");
         write(written, MAGIC + version + "\n");
@@ -112,14 +116,14 @@ final class Premises implements AutoCloseable {
         sync(directory);
     }
 
-    /** Makes the names in a directory durable. */
+    /** Syncs a directory, so that created and renamed files survive a power cut. */
     static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** The version of what is there. */
+    /** The format version of the store in a directory. */
     static int version(Path directory) throws IOException {
         Path format = directory.resolve(FORMAT);
         if (!Files.isRegularFile(format)) {
@@ -147,7 +151,7 @@ final class Premises implements AutoCloseable {
         channel.close();
     }
 
-    private static void checkKind(Path directory) throws IOException {
+    private static void requireStoreOrEmpty(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
@@ -155,9 +159,9 @@ final class Premises implements AutoCloseable {
             throw new StoreException(directory + " is not a directory");
         }
         List<String> names = entries(directory);
-        boolean ours =
+        boolean usable =
                 names.contains(FORMAT) || names.contains(NEW) || List.of(LOCK).containsAll(names);
-        if (!ours) {
+        if (!usable) {
             throw new StoreException(
                     directory + " holds other files and no RotaMQ store: use an empty directory");
         }
@@ -165,13 +169,13 @@ final class Premises implements AutoCloseable {
 
     private void readFormat() throws IOException {
         if (Files.exists(directory.resolve(FORMAT))) {
-            Upgrade.all(directory, version(directory), Upgrade.STEPS);
+            FormatUpgrade.all(directory, version(directory), FormatUpgrade.STEPS);
             if (!Files.isRegularFile(database().resolve("CURRENT"))) {
                 throw new StoreException(directory + " has lost its files in db: restore a backup");
             }
             return;
         }
-        // Nothing was ever told as committed: whatever is there is the rest of an attempt.
+        // Without a format file nothing was committed; other files are from a failed creation.
         isNew = true;
         write(directory.resolve(NEW), MAGIC + VERSION + "\n");
     }
@@ -197,7 +201,7 @@ final class Premises implements AutoCloseable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // by this process
+            return null; // this process holds the lock
         }
     }
 

@@ -1,0 +1,65 @@
+package io.rotamq.storage;
+
+import io.rotamq.core.port.Store.Kind;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
+/**
+ * A key range of the LOG column family between the retained records of two logs. Whatever SST files
+ * still hold in it was trimmed, or belongs to a deleted log. The keys are held as text, which
+ * compares by value.
+ */
+record TrimmedRange(String fromHex, String toHex) {
+    private static final HexFormat HEX = HexFormat.of();
+    private static final byte[] FIRST_KEY = {0};
+    private static final byte[] LAST_KEY = {-1, -1, -1};
+
+    /** Derived from the stored first offset of each log, so it works on a follower too. */
+    static List<TrimmedRange> all(Database database) throws RocksDBException {
+        List<TrimmedRange> ranges = new ArrayList<>();
+        String from = HEX.formatHex(FIRST_KEY);
+        try (RocksIterator entries = database.rocks().newIterator(database.column(Kind.CURSOR))) {
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                byte[] key = entries.key();
+                byte[] log = RocksDbLog.nameIn(key);
+                if (Arrays.equals(key, RocksDbLog.metaKey(log))) {
+                    long first = RocksDbLog.firstOffsetIn(entries.value());
+                    ranges.add(
+                            new TrimmedRange(
+                                    from, HEX.formatHex(RocksDbLog.recordKey(log, first))));
+                    from = HEX.formatHex(RocksDbLog.recordKey(log, Long.MAX_VALUE));
+                }
+            }
+            entries.status();
+        }
+        ranges.add(new TrimmedRange(from, HEX.formatHex(LAST_KEY)));
+        return ranges;
+    }
+
+    byte[] from() {
+        return HEX.parseHex(fromHex);
+    }
+
+    byte[] to() {
+        return HEX.parseHex(toHex);
+    }
+
+    /** RocksDB's estimate of the range's size in SST files. */
+    long fileBytes(Database database) {
+        try (Slice start = new Slice(from());
+                Slice limit = new Slice(to())) {
+            return database.rocks()
+                    .getApproximateSizes(
+                            database.column(Kind.LOG),
+                            List.of(new Range(start, limit)),
+                            SizeApproximationFlag.INCLUDE_FILES)[0];
+        }
+    }
+}

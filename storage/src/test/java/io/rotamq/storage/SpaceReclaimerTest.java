@@ -1,0 +1,158 @@
+package io.rotamq.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.port.Store;
+import io.rotamq.storage.cold.Blocking;
+import io.rotamq.storage.cold.LogTransfer;
+import io.rotamq.storage.integrity.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+/** Each record has 64 KiB of random bytes. Passes run on request, not by the timer. */
+class SpaceReclaimerTest {
+    private static final long MIB = 1 << 20;
+    private static final int RECORDS_PER_MIB = 16;
+
+    private final Random random = new Random(1);
+    @TempDir Path directory;
+    private RocksDbStore store;
+
+    @BeforeEach
+    void open() {
+        store =
+                RocksDbStore.open(
+                        new StorageSettings(directory, Sync.OS, 0, 8 * MIB, 8 * MIB, MIB));
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void freesTrimmedRecordsAndTheirWriteAheadLog() throws IOException, RocksDBException {
+        List<Log> logs = List.of(filled("a-1/0", 6), filled("a-1/1", 6), filled("a-1/10", 6));
+        assertThat(diskBytes()).isGreaterThan(18 * MIB);
+
+        for (Log log : logs) {
+            call(answer -> log.trim(1, Long.MAX_VALUE, answer));
+        }
+        store.reclaimer().reclaim(false);
+
+        assertThat(diskBytes()).isLessThan(MIB);
+        assertThat(store.reclaimer().count()).isPositive();
+    }
+
+    @Test
+    void freesWhatWasTrimmedBeforeARestartAndKeepsTheRest() throws IOException, RocksDBException {
+        filled("kept-1/0", 2);
+        Log log = filled("a-1/0", 8);
+        call(answer -> log.trim(1, 7 * RECORDS_PER_MIB, answer));
+        close();
+        open();
+
+        store.reclaimer().reclaim(false);
+
+        assertThat(diskBytes()).isBetween(3 * MIB, 4 * MIB);
+        try (StoreView view = StoreView.open(directory)) {
+            assertThat(view.records("a-1/0")).isEqualTo(RECORDS_PER_MIB);
+            assertThat(view.records("kept-1/0")).isEqualTo(2 * RECORDS_PER_MIB);
+        }
+    }
+
+    @Test
+    void freesLogsThatComeAndGoBetweenTwoPasses() throws IOException, RocksDBException {
+        for (int id = 0; id < 2; id++) {
+            LogTransfer.delete(filled("a-" + id + "/0", 8));
+            store.reclaimer().reclaim(false);
+            assertThat(diskBytes()).isLessThan(MIB);
+        }
+    }
+
+    @Test
+    void doesNotRewriteALargeLogForASmallTrim() throws IOException, RocksDBException {
+        filled("a-1/0", 5);
+        close();
+        open();
+        Log reopened = store.log("a-1/0");
+        call(answer -> reopened.trim(1, 2, answer));
+
+        store.reclaimer().reclaim(false);
+
+        assertThat(store.sizes().stream().mapToLong(KindSize::writtenBytes).sum()).isLessThan(MIB);
+        assertThat(store.reclaimer().count()).isZero();
+    }
+
+    @Test
+    void freesADrainedQueueOnceTheStoreIsIdle() throws IOException, RocksDBException {
+        Batch deletions = new Batch();
+        for (int i = 0; i < 12 * RECORDS_PER_MIB; i++) {
+            byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+            Batch batch = new Batch();
+            batch.put(Store.Kind.MESSAGE, key, record());
+            batch.put(Store.Kind.SESSION, new byte[1], key);
+            Blocking.write(store, batch);
+            deletions.delete(Store.Kind.MESSAGE, key);
+        }
+        Blocking.write(store, deletions);
+
+        store.reclaimer().reclaim(false);
+        store.reclaimer().reclaim(false);
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(diskBytes()).isLessThan(MIB));
+    }
+
+    private Log filled(String name, int mebibytes) {
+        Log log = store.log(name);
+        call(answer -> log.takeover(1, answer));
+        for (int i = 0; i < mebibytes * RECORDS_PER_MIB; i++) {
+            call(answer -> log.append(1, List.of(record()), answer));
+        }
+        return log;
+    }
+
+    private byte[] record() {
+        byte[] record = new byte[(int) (MIB / RECORDS_PER_MIB)];
+        random.nextBytes(record);
+        return record;
+    }
+
+    private long diskBytes() throws IOException {
+        return DurableFiles.list(StoreDirectory.database(directory)).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+    }
+
+    private static void call(Consumer<Log.Answer> request) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        request.accept(
+                new Log.Answer() {
+                    @Override
+                    public void done(long offset) {
+                        result.complete(offset);
+                    }
+
+                    @Override
+                    public void refused(Log.Refusal refusal) {
+                        result.completeExceptionally(new AssertionError(refusal));
+                    }
+                });
+        result.join();
+    }
+}
