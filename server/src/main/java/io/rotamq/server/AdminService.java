@@ -23,7 +23,7 @@ import io.rotamq.server.api.resource.GroupRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
 import io.rotamq.server.api.resource.SharingRoutes;
-import io.rotamq.server.config.Configuration;
+import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;

@@ -3,9 +3,9 @@ package io.rotamq.server;
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.server.admin.Sharing.NoAgreement;
-import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SharingRule;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,7 +68,7 @@ final class AgreedRules {
             texts.put("share", each.share());
             texts.put("filter", each.filter());
             try {
-                rules.add(SharingRule.running(texts));
+                rules.add(SharingRule.runtime(texts));
             } catch (ConfigurationException e) {
                 errors.add(
                         "the rule for share %s and filter %s does not hold on this node: %s"

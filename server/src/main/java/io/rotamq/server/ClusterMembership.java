@@ -22,8 +22,8 @@ import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.admin.Membership;
 import io.rotamq.server.admin.MetricsSink;
 import io.rotamq.server.admin.MetricsSource;
-import io.rotamq.server.config.ClusterSettings;
-import io.rotamq.server.config.Configuration;
+import io.rotamq.server.config.settings.ClusterSettings;
+import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.replication.ReplicationMetrics;
 import java.io.IOException;
@@ -190,7 +190,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     private static io.rotamq.core.cluster.ClusterSettings core(ClusterSettings settings) {
-        ClusterSettings.Patience patience = settings.patience();
+        ClusterSettings.Timeouts patience = settings.timeouts();
         return new io.rotamq.core.cluster.ClusterSettings(
                 patience.answer().toMillis(),
                 patience.acknowledgement().toMillis(),

@@ -2,10 +2,10 @@ package io.rotamq.server;
 
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.SharingSettings;
-import io.rotamq.server.config.Configuration;
-import io.rotamq.server.config.ProtocolSettings;
-import io.rotamq.server.config.SessionSettings;
-import io.rotamq.server.config.SubscriptionSettings.Overlap;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.ProtocolSettings;
+import io.rotamq.server.config.settings.SessionSettings;
+import io.rotamq.server.config.settings.SubscriptionSettings.Overlap;
 
 /** Maps the configuration to the core's settings. */
 final class CoreConfiguration {
@@ -69,7 +69,8 @@ final class CoreConfiguration {
                 sessions.memory());
     }
 
-    private static SharingSettings sharing(io.rotamq.server.config.SharingSettings sharing) {
+    private static SharingSettings sharing(
+            io.rotamq.server.config.sharing.SharingSettings sharing) {
         return new SharingSettings(sharing.enabled(), sharing.rules()::settingsOf);
     }
 }

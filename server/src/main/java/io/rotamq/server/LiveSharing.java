@@ -7,10 +7,10 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.admin.Sharing;
-import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SharingRule;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class LiveSharing implements Sharing {
 
     private void restore() {
         persisted = stored.read();
-        SharingRules all = configured.replaced(persisted);
+        SharingRules all = configured.withRuntimeRules(persisted);
         apply(all);
         if (clusterRules != null) {
             clusterRules.begin(
@@ -73,10 +73,10 @@ public final class LiveSharing implements Sharing {
 
     /** Applies the defaults and rules of a reloaded file, and keeps the runtime rules. */
     public synchronized void reconfigure(SharingRules reloaded) {
-        List<SharingRule> oldestFirst = new ArrayList<>(rules.running().reversed());
-        rules.runningDefault().ifPresent(oldestFirst::add);
+        List<SharingRule> oldestFirst = new ArrayList<>(rules.runtime().reversed());
+        rules.runtimeDefault().ifPresent(oldestFirst::add);
         configured = reloaded;
-        apply(reloaded.replaced(oldestFirst));
+        apply(reloaded.withRuntimeRules(oldestFirst));
     }
 
     /** Applies the cluster's current rules and stores a local copy. */
@@ -107,7 +107,7 @@ public final class LiveSharing implements Sharing {
                                         + " begins with older ones until etcd is reached: {}",
                                 failure));
         persisted = now.rules();
-        apply(configured.replaced(persisted));
+        apply(configured.withRuntimeRules(persisted));
         LOG.info("{} rules of the cluster hold", persisted.size());
     }
 
@@ -117,7 +117,7 @@ public final class LiveSharing implements Sharing {
                         + " {}",
                 rule.share().pattern(),
                 rule.filter().pattern(),
-                rule.stated());
+                rule.explicitOptions());
     }
 
     @Override
@@ -161,13 +161,13 @@ public final class LiveSharing implements Sharing {
                 "Rule for share {} and filter {} set: {}",
                 rule.share().pattern(),
                 rule.filter().pattern(),
-                rule.stated());
+                rule.explicitOptions());
     }
 
     private synchronized void setStandalone(SharingRule rule, boolean merged)
             throws ConfigurationException {
         SharingRules changed = rules.with(rule, merged);
-        stored.put(changed.running(rule.share(), rule.filter()).orElse(rule));
+        stored.put(changed.runtime(rule.share(), rule.filter()).orElse(rule));
         apply(changed);
     }
 

@@ -1,6 +1,6 @@
 package io.rotamq.server;
 
-import io.rotamq.server.config.Configuration;
+import io.rotamq.server.config.settings.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -4,9 +4,9 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SharingRule;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +133,7 @@ public final class StoredRules {
                 String name = text(in);
                 texts.put(name, text(in));
             }
-            return new Ranked(rank, SharingRule.running(texts));
+            return new Ranked(rank, SharingRule.runtime(texts));
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
             throw new StoreException("a stored rule is damaged: restore a backup", e);
         } catch (ConfigurationException e) {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.server.Broker;
 import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.security.UsersFile;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;

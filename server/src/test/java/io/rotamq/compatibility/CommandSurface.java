@@ -2,9 +2,9 @@ package io.rotamq.compatibility;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.rotamq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.GroupSnapshot.Waiting;
 import io.rotamq.core.share.Tally;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

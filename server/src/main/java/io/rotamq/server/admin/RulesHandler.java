@@ -2,11 +2,11 @@ package io.rotamq.server.admin;
 
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.RulePatterns;
-import io.rotamq.server.config.SharingRule;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.lint.RulePatternWarnings;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ public record RulesHandler(Sharing sharing) {
     public Map<String, Object> show() {
         SharingRules rules = sharing.rules();
         List<Map<String, Object>> all = new ArrayList<>();
-        rules.running().forEach(rule -> all.add(view("running", rule)));
+        rules.runtime().forEach(rule -> all.add(view("running", rule)));
         rules.file().forEach(rule -> all.add(view("file", rule)));
         Map<String, Object> defaults = new LinkedHashMap<>();
         defaults.put("rule", rules.defaults().rule());
@@ -38,7 +38,7 @@ public record RulesHandler(Sharing sharing) {
         view.put("filter", rule.filter().pattern());
         view.put("origin", origin);
         view.put("name", rule.name());
-        view.putAll(rule.stated());
+        view.putAll(rule.explicitOptions());
         return view;
     }
 
@@ -46,13 +46,15 @@ public record RulesHandler(Sharing sharing) {
             throws ApiException, IOException {
         SharingRule rule = save(request.flatBody(), merged);
         return answer(
-                rule.share(), rule.filter(), RulePatterns.warnings(rule.share(), rule.filter()));
+                rule.share(),
+                rule.filter(),
+                RulePatternWarnings.warnings(rule.share(), rule.filter()));
     }
 
     /** Validates a rule and puts it in force, as {@link Sharing#set} does. */
     public SharingRule save(Map<String, String> texts, boolean merged) throws ApiException {
         try {
-            SharingRule rule = SharingRule.running(texts);
+            SharingRule rule = SharingRule.runtime(texts);
             if (rule.isEmpty()) {
                 throw ApiException.badRequest(
                         "the rule says nothing but share and filter; allowed: "

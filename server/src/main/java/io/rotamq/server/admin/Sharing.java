@@ -1,10 +1,10 @@
 package io.rotamq.server.admin;
 
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.server.config.ConfigurationException;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SharingRule;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

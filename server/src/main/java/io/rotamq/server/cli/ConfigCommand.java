@@ -2,9 +2,9 @@ package io.rotamq.server.cli;
 
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Surroundings;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.security.Security;
 import java.io.IOException;
 import java.nio.file.Path;

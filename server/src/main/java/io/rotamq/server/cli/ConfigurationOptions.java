@@ -1,9 +1,9 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

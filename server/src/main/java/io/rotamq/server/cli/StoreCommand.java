@@ -10,7 +10,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
-import io.rotamq.server.config.ConfigurationException;
+import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.cold.ColdUsage;
 import java.nio.file.Path;

@@ -1,5 +1,11 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Origin;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Schema;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.settings.NodeSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

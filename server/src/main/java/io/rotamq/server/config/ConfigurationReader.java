@@ -1,5 +1,12 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.lint.ConsistencyCheck;
+import io.rotamq.server.config.lint.Lint;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

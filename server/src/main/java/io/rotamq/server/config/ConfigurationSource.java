@@ -1,5 +1,18 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.EnvironmentVariables;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.parser.YamlFile;
+import io.rotamq.server.config.settings.AdminSettings;
+import io.rotamq.server.config.settings.LogSettings;
+import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.server.config.settings.Settings;
+import io.rotamq.server.config.sharing.GroupOptions;
+import io.rotamq.server.config.sharing.SharingSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

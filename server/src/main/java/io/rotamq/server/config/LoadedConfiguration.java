@@ -1,5 +1,6 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.settings.Configuration;
 import java.util.List;
 
 /**

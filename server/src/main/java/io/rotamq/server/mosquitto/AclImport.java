@@ -2,10 +2,10 @@ package io.rotamq.server.mosquitto;
 
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SecuritySettings.AclRule;
-import io.rotamq.server.config.SecuritySettings.Action;
-import io.rotamq.server.config.SecuritySettings.Permission;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.settings.SecuritySettings.AclRule;
+import io.rotamq.server.config.settings.SecuritySettings.Action;
+import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.rotamq.server.mosquitto;
 
 import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.rotamq.server.reload;
 
 import io.rotamq.server.RunningBroker;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.logging.Logging;
 import io.rotamq.server.text.FileErrors;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.raft.RaftEndpoint;
-import io.rotamq.server.config.ClusterSettings;
+import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.SecuritySettings.AclRule;
+import io.rotamq.server.config.settings.SecuritySettings.AclRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

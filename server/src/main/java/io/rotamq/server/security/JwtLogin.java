@@ -1,7 +1,7 @@
 package io.rotamq.server.security;
 
 import io.rotamq.mqtt.Connect;
-import io.rotamq.server.config.JwtSettings;
+import io.rotamq.server.config.settings.JwtSettings;
 import io.rotamq.server.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.config.JwtSettings;
+import io.rotamq.server.config.settings.JwtSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

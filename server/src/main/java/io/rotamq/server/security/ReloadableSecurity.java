@@ -8,7 +8,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.SecuritySettings;
+import io.rotamq.server.config.settings.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;

@@ -2,7 +2,7 @@ package io.rotamq.server.security;
 
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.server.config.SecuritySettings;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.Preparation;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.config.StreamSettings;
+import io.rotamq.server.config.settings.StreamSettings;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

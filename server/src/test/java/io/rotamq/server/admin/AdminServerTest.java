@@ -3,7 +3,7 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.server.config.Listener;
+import io.rotamq.server.config.settings.Listener;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

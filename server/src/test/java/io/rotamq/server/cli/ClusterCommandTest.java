@@ -10,7 +10,7 @@ import io.rotamq.server.admin.NoPublications;
 import io.rotamq.server.admin.Phase;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.Surroundings;
-import io.rotamq.server.config.Listener;
+import io.rotamq.server.config.settings.Listener;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.config.settings.Listeners;
+import io.rotamq.server.config.settings.SessionSettings;
+import io.rotamq.server.config.settings.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.settings.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,10 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reads configurations for tests. */
-final class Configurations {
+public final class Configurations {
     private Configurations() {}
 
-    static Configuration of(String... assignments) throws ConfigurationException {
+    public static Configuration of(String... assignments) throws ConfigurationException {
         return loaded(assignments).configuration();
     }
 
@@ -20,13 +22,13 @@ final class Configurations {
         return ConfigurationReader.read(null, Map.of(), all);
     }
 
-    static Configuration ofFile(Path directory, String text)
+    public static Configuration ofFile(Path directory, String text)
             throws IOException, ConfigurationException {
         return ConfigurationReader.read(write(directory, text), Map.of(), List.of())
                 .configuration();
     }
 
-    static Path write(Path directory, String text) throws IOException {
+    public static Path write(Path directory, String text) throws IOException {
         return Files.writeString(directory.resolve("rotamq.yaml"), text);
     }
 }

@@ -1,5 +1,10 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.parser.EntryListType;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.server.config.settings.Settings;
 import java.util.Map;
 
 /** Writes {@code docs/reference/configuration.md} from the table of settings. */

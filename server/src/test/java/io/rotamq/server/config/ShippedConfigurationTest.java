@@ -2,6 +2,7 @@ package io.rotamq.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.server.config.settings.Configuration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

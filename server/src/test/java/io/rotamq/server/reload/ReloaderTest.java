@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.server.RunningBroker;
-import io.rotamq.server.config.Configuration;
 import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.LogSettings;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.LogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

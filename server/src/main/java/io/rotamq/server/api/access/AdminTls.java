@@ -2,7 +2,7 @@ package io.rotamq.server.api.access;
 
 import io.helidon.common.tls.Tls;
 import io.rotamq.cluster.tls.PemFiles;
-import io.rotamq.server.config.TlsSettings;
+import io.rotamq.server.config.settings.TlsSettings;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;

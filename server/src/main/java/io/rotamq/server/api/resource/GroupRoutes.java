@@ -13,7 +13,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.Page;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,9 +7,9 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.config.Glob;
-import io.rotamq.server.config.SharingRule;
-import io.rotamq.server.config.SharingRules;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingRules;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +85,7 @@ public record SharingRoutes(Sharing sharing) implements ApiModule {
         SharingRules rules = sharing.rules();
         Optional<SharingRule> current =
                 group == null
-                        ? rules.runningDefault()
+                        ? rules.runtimeDefault()
                         : rules.matching(group.share(), group.filter());
         boolean own = current.equals(runtimeRule(rules, patterns));
         Map<String, String> texts = new LinkedHashMap<>();
@@ -109,7 +109,7 @@ public record SharingRoutes(Sharing sharing) implements ApiModule {
     }
 
     private static Optional<SharingRule> runtimeRule(SharingRules rules, GroupName name) {
-        return rules.running(new Glob(name.share()), new Glob(name.filter()));
+        return rules.runtime(new Glob(name.share()), new Glob(name.filter()));
     }
 
     private static List<String> labels(Enum<?>[] values) {

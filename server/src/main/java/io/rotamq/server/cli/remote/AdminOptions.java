@@ -1,10 +1,10 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.cluster.tls.PemFiles;
-import io.rotamq.server.config.Configuration;
-import io.rotamq.server.config.ConfigurationException;
 import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.Listener;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.server.text.TextFile;
 import io.rotamq.server.text.Tokens;

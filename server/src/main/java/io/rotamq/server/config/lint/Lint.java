@@ -1,0 +1,158 @@
+package io.rotamq.server.config.lint;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.settings.AdminAccess;
+import io.rotamq.server.config.settings.AdminSettings;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.config.settings.RetainedSettings;
+import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.server.config.settings.SessionSettings;
+import io.rotamq.server.config.settings.Settings;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingSettings;
+import io.rotamq.server.text.Tokens;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Warns of values that are valid but probably unintended. */
+public final class Lint {
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\w+[:}]|^\\$[A-Z_]+(/|$)");
+
+    private final Values values;
+
+    private Lint(Values values) {
+        this.values = values;
+    }
+
+    public static void check(Configuration configuration, Values values)
+            throws ConfigurationException {
+        Lint lint = new Lint(values);
+        lint.acl(configuration.security());
+        for (Setting<?> setting : Settings.ALL) {
+            lint.literalText(setting);
+        }
+        lint.zeroLimits();
+        lint.rules();
+        lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
+    }
+
+    /** The warning for a path that a shell would have expanded. */
+    static Optional<String> unexpanded(String path) {
+        if (path.startsWith("~")) {
+            return Optional.of("~ is not expanded to a home directory");
+        }
+        return VARIABLE.matcher(path).find()
+                ? Optional.of("environment variables are not expanded")
+                : Optional.empty();
+    }
+
+    private void acl(SecuritySettings security) {
+        AclWarnings warnings = new AclWarnings(security.acl());
+        List<RawValue.Entry> entries = values.get(SecuritySettings.ACL);
+        for (int i = 0; i < entries.size(); i++) {
+            RawValue.Entry entry = entries.get(i);
+            warnings.of(i).ifPresent(warning -> values.warn(entry, warning));
+        }
+    }
+
+    /** The messages do not repeat text values, which may be secrets. */
+    private void literalText(Setting<?> setting) {
+        String typed = values.text(setting);
+        Object value = values.get(setting);
+        if (value instanceof Path path) {
+            String effect = ", so this means " + path.toAbsolutePath() + "; write the full path";
+            unexpanded(typed).ifPresent(cause -> values.warn(setting, cause + effect));
+        } else if (typed.equals(value) && typed.contains("${")) {
+            values.warn(setting, "${...} is not expanded; set " + setting.variable() + " instead");
+        }
+        strayCharacters(values, setting);
+    }
+
+    private static void strayCharacters(Values scope, Setting<?> setting) {
+        String kept =
+                switch (scope.get(setting)) {
+                    case String text -> text;
+                    case Glob glob -> glob.pattern();
+                    case RoutingKey.UserProperty(String name) -> name;
+                    case Path _ -> Tokens.strip(scope.text(setting));
+                    default -> "";
+                };
+        if (!Tokens.unquote(kept).equals(kept)) {
+            scope.warn(setting, "the spaces or quotes around the value are taken as part of it");
+        }
+        if (!(scope.get(setting) instanceof Path)
+                && !Normalizer.isNormalized(kept, Normalizer.Form.NFC)) {
+            scope.warn(
+                    setting,
+                    "has decomposed accents, which do not match the same text in Unicode NFC");
+        }
+    }
+
+    /** Other brokers read 0 as "unlimited". */
+    private void zeroLimits() {
+        String noQueue = "messages for a busy or offline client are dropped";
+        zero(SessionSettings.MAX_QUEUED_MESSAGES, noQueue);
+        zero(SessionSettings.MAX_QUEUED_BYTES, noQueue);
+        zero(RetainedSettings.MAX_MESSAGES, "no message is retained");
+        zero(RetainedSettings.MAX_BYTES, "no message is retained");
+        if (values.get(SessionSettings.MAX_EXPIRY).isZero()) {
+            notUnlimited(SessionSettings.MAX_EXPIRY, "every session ends with its connection");
+        }
+    }
+
+    private void zero(Setting<? extends Number> limit, String effect) {
+        if (values.get(limit).longValue() == 0) {
+            notUnlimited(limit, effect);
+        }
+    }
+
+    private void notUnlimited(Setting<?> limit, String effect) {
+        values.warn(
+                limit,
+                "0 does not mean unlimited: " + effect + "; allowed: " + limit.type().allowed());
+    }
+
+    private void rules() throws ConfigurationException {
+        for (RawValue.Entry entry : values.get(SharingSettings.RULES)) {
+            Values rule = values.with(entry.assigned());
+            RulePatternWarnings.warnings(rule.get(SharingRule.SHARE), rule.get(SharingRule.FILTER))
+                    .forEach(warning -> values.warn(entry, warning));
+        }
+        for (Setting<List<RawValue.Entry>> list :
+                List.of(SharingSettings.RULES, SecuritySettings.ACL)) {
+            for (RawValue.Entry entry : values.get(list)) {
+                Values rule = values.with(entry.assigned());
+                entry.assigned().keySet().forEach(setting -> strayCharacters(rule, setting));
+            }
+        }
+    }
+
+    private void exposedAdmin(Listener admin, AdminAccess access) {
+        if (!admin.enabled() || admin.isLoopback()) {
+            return;
+        }
+        if (access.tokensFile() != null && access.tls() == null) {
+            values.warn(
+                    AdminSettings.HOST,
+                    "admin tokens cross the network unencrypted; set admin.tls.enabled");
+        }
+        if (access.tokensFile() == null) {
+            values.warn(
+                    AdminSettings.HOST,
+                    admin.host()
+                            + " exposes the admin API without authentication or TLS: anyone who"
+                            + " reaches it can publish to any topic, change sharing rules and write"
+                            + " backups; set admin.tokens-file or restrict it to a trusted"
+                            + " network");
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Checks across settings: errors for conflicts, and warnings for values that are probably
+ * unintended.
+ */
+@NullMarked
+package io.rotamq.server.config.lint;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+/**
+ * Parses values, YAML files and the environment against a schema, and reports errors with their
+ * origin.
+ */
+@NullMarked
+package io.rotamq.server.config.parser;
+
+import org.jspecify.annotations.NullMarked;

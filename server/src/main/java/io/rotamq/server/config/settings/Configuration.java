@@ -1,0 +1,53 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.sharing.SharingSettings;
+import java.nio.file.Path;
+
+/** The values of all settings, validated and immutable. */
+public record Configuration(
+        NodeSettings node,
+        StoreSettings storage,
+        ClusterSettings cluster,
+        Listeners listeners,
+        TlsSettings tls,
+        Listener admin,
+        ProtocolSettings mqtt,
+        LimitSettings limits,
+        SessionSettings sessions,
+        SubscriptionSettings subscriptions,
+        SharingSettings sharing,
+        RetainedSettings retained,
+        SysSettings sys,
+        SecuritySettings security,
+        LogSettings log) {
+
+    /** The store has its own subdirectory, because {@code node.data} may be a mount point. */
+    public Path storeDirectory() {
+        return node.data().resolve("store");
+    }
+
+    public StreamSettings streams() {
+        return node.streams();
+    }
+
+    public static Configuration of(Values values) throws ConfigurationException {
+        return new Configuration(
+                NodeSettings.of(values),
+                StoreSettings.of(values),
+                ClusterSettings.of(values),
+                Listeners.of(values),
+                TlsSettings.of(values),
+                AdminSettings.of(values),
+                ProtocolSettings.of(values),
+                LimitSettings.of(values),
+                SessionSettings.of(values),
+                SubscriptionSettings.of(values),
+                SharingSettings.of(values),
+                RetainedSettings.of(values),
+                SysSettings.of(values),
+                SecuritySettings.of(values),
+                LogSettings.of(values));
+    }
+}

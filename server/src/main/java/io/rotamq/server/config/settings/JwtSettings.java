@@ -1,0 +1,101 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Login with a JSON Web Token as the password.
+ *
+ * @param secret the HMAC key; empty for none
+ * @param jwksFile the JSON Web Key Set; null for none
+ * @param issuer the required {@code iss}; empty for any
+ * @param audience the required {@code aud}; empty if tokens must have none
+ * @param usernameClaim the claim that names the user
+ * @param clockSkew the tolerance for {@code nbf} and {@code exp}
+ */
+public record JwtSettings(
+        String secret,
+        @Nullable Path jwksFile,
+        String issuer,
+        String audience,
+        String usernameClaim,
+        Duration clockSkew) {
+    static final JwtSettings DISABLED =
+            new JwtSettings("", null, "", "", "sub", Duration.ofSeconds(10));
+
+    private static final Setting<String> SECRET =
+            Setting.of(
+                    "security.jwt.secret",
+                    ValueTypes.secret(),
+                    "",
+                    "Enables [JWT login](../operations/access.md#jwt) with this HMAC key of at"
+                            + " least 32 bytes. Never shown.");
+    public static final Setting<Optional<Path>> JWKS_FILE =
+            Setting.of(
+                    "security.jwt.jwks-file",
+                    ValueTypes.file(),
+                    "",
+                    "Enables JWT login with the keys of this JSON Web Key Set. Changes apply within"
+                            + " two seconds.");
+    private static final Setting<String> ISSUER =
+            Setting.of(
+                    "security.jwt.issuer",
+                    ValueTypes.text(),
+                    "",
+                    "The `iss` that tokens must have. Empty: any.");
+    private static final Setting<String> AUDIENCE =
+            Setting.of(
+                    "security.jwt.audience",
+                    ValueTypes.text(),
+                    "",
+                    "The value that a token's `aud` must include. Empty: tokens must have no"
+                            + " `aud`.");
+    private static final Setting<String> USERNAME_CLAIM =
+            Setting.of(
+                    "security.jwt.username-claim",
+                    ValueTypes.text(),
+                    "sub",
+                    "The claim that gives the user name for the ACL and the log.");
+    private static final Setting<Duration> CLOCK_SKEW =
+            Setting.of(
+                    "security.jwt.clock-skew",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofMinutes(10)),
+                    "10s",
+                    "How long before its `nbf` and after its `exp` a token is valid.");
+
+    static final List<Setting<?>> ALL =
+            List.of(SECRET, JWKS_FILE, ISSUER, AUDIENCE, USERNAME_CLAIM, CLOCK_SKEW);
+
+    public boolean enabled() {
+        return !secret.isEmpty() || jwksFile != null;
+    }
+
+    static JwtSettings of(Values values) {
+        JwtSettings jwt =
+                new JwtSettings(
+                        values.get(SECRET),
+                        values.get(JWKS_FILE).orElse(null),
+                        values.get(ISSUER),
+                        values.get(AUDIENCE),
+                        values.get(USERNAME_CLAIM),
+                        values.get(CLOCK_SKEW));
+        if (!jwt.enabled() && !jwt.equals(DISABLED)) {
+            values.warn("security.jwt has no effect without a secret or a jwks-file");
+        }
+        return jwt;
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return "JwtSettings[jwksFile=%s, issuer=%s, audience=%s]"
+                .formatted(jwksFile, issuer, audience);
+    }
+}

@@ -1,0 +1,265 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.EntryListType;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Schema;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.TopicFilterType;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authentication and authorisation.
+ *
+ * @param allowAnonymous who may connect without a user name
+ * @param usersFile the names and password hashes; null if there are no users
+ * @param acl in file order. The first rule that applies decides, and no match denies; an empty list
+ *     allows everything
+ * @param filterDeliveries whether the ACL applies to each message of a plain subscription
+ * @param certificateLogin whether a verified client certificate needs no user name
+ */
+public record SecuritySettings(
+        AllowAnonymous allowAnonymous,
+        @Nullable Path usersFile,
+        List<AclRule> acl,
+        JwtSettings jwt,
+        boolean filterDeliveries,
+        boolean certificateLogin) {
+    public SecuritySettings {
+        acl = List.copyOf(acl);
+    }
+
+    public SecuritySettings(
+            AllowAnonymous allowAnonymous, @Nullable Path usersFile, List<AclRule> acl) {
+        this(allowAnonymous, usersFile, acl, JwtSettings.DISABLED, false, true);
+    }
+
+    /** Whether a client has to prove its user name, by password or token. */
+    public boolean verifiesUsers() {
+        return usersFile != null || jwt.enabled();
+    }
+
+    /** Who may connect without a user name. */
+    public enum AllowAnonymous {
+        /** Anyone, provided that there are no users and all listeners are on loopback. */
+        LOOPBACK,
+        TRUE,
+        FALSE
+    }
+
+    /** The operation that a rule applies to. */
+    public enum Action {
+        PUBLISH,
+        SUBSCRIBE,
+        ALL
+    }
+
+    /** The effect of a rule. */
+    public enum Permission {
+        ALLOW,
+        DENY
+    }
+
+    /**
+     * One ACL rule.
+     *
+     * @param user matches user names; only {@code *} matches a client without one
+     * @param client matches client identifiers
+     * @param topic a topic filter in which {@code %u} and {@code %c} stand for user name and client
+     *     identifier
+     * @param anonymous whether it applies only to clients without a user name
+     */
+    public record AclRule(
+            Glob user,
+            Glob client,
+            Action action,
+            String topic,
+            Permission permission,
+            boolean anonymous) {
+        public AclRule(Glob user, Glob client, Action action, String topic, Permission permission) {
+            this(user, client, action, topic, permission, false);
+        }
+    }
+
+    /** Whether a client without a user name may connect. */
+    public boolean acceptsAnonymous() {
+        return switch (allowAnonymous) {
+            case TRUE -> true;
+            case FALSE -> false;
+            case LOOPBACK -> !verifiesUsers();
+        };
+    }
+
+    /** The start-up notice, if clients can connect without authentication. */
+    public Optional<String> notice() {
+        if (verifiesUsers() || !acceptsAnonymous()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                allowAnonymous == AllowAnonymous.TRUE
+                        ? "Everybody who reaches a listener can connect: no users are configured"
+                        : "No users are configured: listening on loopback only, open to everybody"
+                                + " on this machine");
+    }
+
+    public static final Setting<AllowAnonymous> ALLOW_ANONYMOUS =
+            Setting.of(
+                    "security.allow-anonymous",
+                    ValueTypes.choice(AllowAnonymous.class),
+                    "loopback",
+                    "Whether clients may connect without a user name. `loopback`: only if there is"
+                        + " no users file or JWT key; every listener must then be on a loopback"
+                        + " address or require client certificates, or the broker refuses to start."
+                        + " `true`: always, from any address. `false`: never.");
+    public static final Setting<Optional<Path>> USERS_FILE =
+            Setting.of(
+                    "security.users-file",
+                    ValueTypes.file(),
+                    "",
+                    "The file with user names and password hashes, written by `rotamq passwd` or"
+                            + " `mosquitto_passwd`. Changes apply within two seconds, also to"
+                            + " connected clients.");
+
+    private static final Setting<Boolean> CERTIFICATE_LOGIN =
+            Setting.of(
+                    "security.certificate-login",
+                    ValueTypes.flag(),
+                    "true",
+                    "Whether a verified client certificate is enough to connect without a user"
+                            + " name.");
+    public static final Setting<Boolean> FILTER_DELIVERIES =
+            Setting.of(
+                    "security.filter-deliveries",
+                    ValueTypes.flag(),
+                    "false",
+                    "Accept every plain subscription and deliver only the topics that the ACL"
+                            + " allows, as Mosquitto does. A change needs a restart.");
+
+    private static final Setting<Glob> ACL_USER =
+            Setting.of("user", ValueTypes.glob(), "*", "The user names to which the rule applies.");
+    private static final Setting<Boolean> ACL_ANONYMOUS =
+            Setting.of(
+                    "anonymous",
+                    ValueTypes.flag(),
+                    "false",
+                    "Whether it applies only to clients without a user name.");
+    private static final Setting<Glob> ACL_CLIENT =
+            Setting.of(
+                    "client",
+                    ValueTypes.glob(),
+                    "*",
+                    "The client identifiers to which it applies.");
+    private static final Setting<Action> ACL_ACTION =
+            Setting.of(
+                    "action",
+                    ValueTypes.choice(Action.class),
+                    "all",
+                    "The operation that the rule applies to.");
+    public static final Setting<String> ACL_TOPIC =
+            Setting.of(
+                    "topic",
+                    new TopicFilterType(),
+                    "#",
+                    "A topic filter; `%u` and `%c` in it stand for user name and client identifier."
+                        + " A subscription is allowed if the filter covers it, and denied if the"
+                        + " two overlap. `$share/NAME/FILTER` names share groups.");
+    private static final Setting<Permission> ACL_PERMISSION =
+            Setting.of(
+                    "permission",
+                    ValueTypes.choice(Permission.class),
+                    "allow",
+                    "Whether the rule allows or denies it.");
+    public static final Setting<List<RawValue.Entry>> ACL =
+            Setting.of(
+                    "security.acl",
+                    new EntryListType(
+                            Schema.of(
+                                    List.of(
+                                            ACL_USER,
+                                            ACL_ANONYMOUS,
+                                            ACL_CLIENT,
+                                            ACL_ACTION,
+                                            ACL_TOPIC,
+                                            ACL_PERMISSION))),
+                    "",
+                    "Who may publish and subscribe to which topics. The first rule that applies"
+                        + " decides. Without rules everything is allowed; with rules, anything that"
+                        + " none allows is denied.");
+
+    public static final Section SECTION =
+            new Section(
+                    "Security",
+                    "Without users the broker accepts every client, so it refuses to listen beyond"
+                        + " loopback unless `security.allow-anonymous` is `true`. `rotamq passwd"
+                        + " FILE USER` adds a user to the file that `security.users-file` names. A"
+                        + " verified client certificate ([TLS](#tls)) can replace a user name. A"
+                        + " wrong password is refused with 0x86, a missing user name with 0x87. See"
+                        + " [Access](../operations/access.md).",
+                    Stream.concat(
+                                    Stream.of(
+                                            ALLOW_ANONYMOUS,
+                                            USERS_FILE,
+                                            CERTIFICATE_LOGIN,
+                                            FILTER_DELIVERIES,
+                                            ACL),
+                                    JwtSettings.ALL.stream())
+                            .toList());
+
+    static SecuritySettings of(Values values) throws ConfigurationException {
+        Optional<Path> users = values.get(USERS_FILE);
+        JwtSettings jwt = JwtSettings.of(values);
+        boolean hasUsers = users.isPresent() || jwt.enabled();
+        if (!hasUsers && values.get(ALLOW_ANONYMOUS) == AllowAnonymous.LOOPBACK) {
+            Listeners.warnOfOpenProxies(values);
+        }
+        List<AclRule> acl = new ArrayList<>();
+        for (RawValue.Entry entry : values.get(ACL)) {
+            acl.add(rule(entry, values.with(entry.assigned()), hasUsers));
+        }
+        return new SecuritySettings(
+                values.get(ALLOW_ANONYMOUS),
+                users.orElse(null),
+                acl,
+                jwt,
+                values.get(FILTER_DELIVERIES),
+                values.get(CERTIFICATE_LOGIN));
+    }
+
+    private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)
+            throws ConfigurationException {
+        if (!fields.isSet(ACL_TOPIC)) {
+            throw ConfigurationException.at(entry.origin(), entry.name(), "has no topic");
+        }
+        AclRule rule =
+                new AclRule(
+                        fields.get(ACL_USER),
+                        fields.get(ACL_CLIENT),
+                        fields.get(ACL_ACTION),
+                        fields.get(ACL_TOPIC),
+                        fields.get(ACL_PERMISSION),
+                        fields.get(ACL_ANONYMOUS));
+        boolean usesUserName = !rule.user().equals(Glob.ANY) || rule.topic().contains("%u");
+        if (usesUserName && rule.anonymous()) {
+            throw ConfigurationException.at(
+                    entry.origin(),
+                    entry.name(),
+                    "is for anonymous clients, but depends on a user name");
+        }
+        if (usesUserName && !hasUsers) {
+            throw ConfigurationException.at(
+                    entry.origin(),
+                    entry.name(),
+                    "is about user names, but without security.users-file anybody can claim any");
+        }
+        return rule;
+    }
+}

@@ -1,0 +1,46 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.Schema;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.sharing.GroupOptions;
+import io.rotamq.server.config.sharing.SharingSettings;
+import java.util.List;
+import java.util.Map;
+
+/** The list of all settings, which drives parsing, {@code config show} and the reference page. */
+public final class Settings {
+    /** In the order of the reference page. */
+    public static final List<Section> SECTIONS =
+            List.of(
+                    NodeSettings.SECTION,
+                    StoreSettings.SECTION,
+                    Listeners.SECTION,
+                    TlsSettings.SECTION,
+                    SecuritySettings.SECTION,
+                    AdminSettings.SECTION,
+                    ProtocolSettings.SECTION,
+                    LimitSettings.SECTION,
+                    SessionSettings.SECTION,
+                    SubscriptionSettings.SECTION,
+                    SharingSettings.SECTION,
+                    StreamSettings.SECTION,
+                    RetainedSettings.SECTION,
+                    SysSettings.SECTION,
+                    LogSettings.SECTION,
+                    ClusterSettings.SECTION);
+
+    public static final List<Setting<?>> ALL =
+            SECTIONS.stream().<Setting<?>>flatMap(section -> section.settings().stream()).toList();
+
+    /** EMQX's keys for the same settings; its values mean the same here. */
+    private static final Map<String, Setting<?>> ALIASES =
+            Map.of(
+                    "mqtt.shared_subscription", SharingSettings.ENABLED,
+                    "mqtt.shared_subscription_strategy", GroupOptions.DEFAULT_STRATEGY,
+                    "mqtt.shared_subscription_initial_sticky_pick", GroupOptions.INITIAL_PICK);
+
+    public static final Schema SCHEMA = Schema.withAliases(ALL, ALIASES);
+
+    private Settings() {}
+}

@@ -1,0 +1,116 @@
+package io.rotamq.server.config.settings;
+
+import static io.rotamq.server.config.parser.NumericTypes.GIB;
+import static io.rotamq.server.config.parser.NumericTypes.MIB;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.util.stream.Stream;
+
+/**
+ * The settings of the store under {@code node.data}. Sizes are in bytes.
+ *
+ * @param enabled false if nothing is persistent
+ * @param reserve the disk space to keep free
+ * @param queue the maximum size of pending writes
+ * @param writeBuffers off-heap memory for writes that are not yet flushed
+ * @param blockCache off-heap memory for blocks that were read
+ * @param cold the cold tier of streams
+ */
+public record StoreSettings(
+        boolean enabled,
+        Sync sync,
+        long reserve,
+        long queue,
+        long writeBuffers,
+        long blockCache,
+        ColdTierSettings cold) {
+    /** Without a cold tier. */
+    public StoreSettings(
+            boolean enabled,
+            Sync sync,
+            long reserve,
+            long queue,
+            long writeBuffers,
+            long blockCache) {
+        this(enabled, sync, reserve, queue, writeBuffers, blockCache, ColdTierSettings.NONE);
+    }
+
+    /** When a write is acknowledged: after the sync, or once the operating system has it. */
+    public enum Sync {
+        COMMIT,
+        OS
+    }
+
+    static final Setting<Boolean> ENABLED =
+            Setting.of(
+                    "storage.enabled",
+                    ValueTypes.flag(),
+                    "true",
+                    "Whether persistent sessions, their queued messages and retained messages are"
+                            + " stored on disk. `false`: nothing is read or written.");
+    static final Setting<Sync> SYNC =
+            Setting.of(
+                    "storage.sync",
+                    ValueTypes.choice(Sync.class),
+                    "commit",
+                    "When a write is acknowledged. `commit`: after it is synced to disk, so it"
+                        + " survives a power cut. `os`: after the operating system has it, so it"
+                        + " survives a process crash.");
+    static final Setting<Long> RESERVE =
+            Setting.of(
+                    "storage.reserve",
+                    NumericTypes.size(0, 1024 * GIB),
+                    "1GiB",
+                    "The disk space to keep free. Below it, publishes that need storage are refused"
+                            + " (0x97); other traffic continues.");
+    static final Setting<Long> QUEUE =
+            Setting.of(
+                    "storage.queue",
+                    NumericTypes.size(MIB, 16 * GIB),
+                    "64MiB",
+                    "The maximum size of pending disk writes. Above it, the broker waits for the"
+                            + " disk.");
+    static final Setting<Long> WRITE_BUFFERS =
+            Setting.of(
+                    "storage.write-buffers",
+                    NumericTypes.size(8 * MIB, 16 * GIB),
+                    "64MiB",
+                    "Off-heap memory for writes that are not yet flushed to RocksDB's tables.");
+    static final Setting<Long> BLOCK_CACHE =
+            Setting.of(
+                    "storage.block-cache",
+                    NumericTypes.size(MIB, 64 * GIB),
+                    "32MiB",
+                    "Off-heap memory for blocks read from RocksDB's tables.");
+
+    static final Section SECTION =
+            new Section(
+                    "Storage",
+                    "",
+                    Stream.concat(
+                                    Stream.<Setting<?>>of(
+                                            ENABLED,
+                                            SYNC,
+                                            RESERVE,
+                                            QUEUE,
+                                            WRITE_BUFFERS,
+                                            BLOCK_CACHE),
+                                    ColdTierSettings.ALL.stream())
+                            .toList());
+
+    static StoreSettings of(Values values) throws ConfigurationException {
+        return new StoreSettings(
+                values.get(ENABLED),
+                values.get(SYNC),
+                values.get(RESERVE),
+                values.get(QUEUE),
+                values.get(WRITE_BUFFERS),
+                values.get(BLOCK_CACHE),
+                ColdTierSettings.of(values));
+    }
+}

@@ -1,0 +1,28 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.Values;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The broker's own topics, below {@code $SYS}.
+ *
+ * @param interval between two publications; zero: there are none
+ */
+public record SysSettings(Duration interval) {
+    static final Setting<Duration> INTERVAL =
+            Setting.of(
+                    "sys.interval",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofHours(1)),
+                    "10s",
+                    "How often the topics below `$SYS` are published. 0: never.");
+
+    static final Section SECTION = new Section("$SYS topics", "", List.of(INTERVAL));
+
+    static SysSettings of(Values values) {
+        return new SysSettings(values.get(INTERVAL));
+    }
+}

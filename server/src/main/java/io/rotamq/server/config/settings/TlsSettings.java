@@ -1,0 +1,134 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates and options of the TLS and secure WebSocket listeners.
+ *
+ * @param certificate the PEM file with the certificate and its chain; null if no listener needs it
+ * @param privateKey the PEM file with its key; null if no listener needs it
+ * @param privateKeyPassword null if the key is not encrypted
+ * @param clientCa the PEM file with the CA certificates that verify clients; null for none
+ * @param versions the accepted TLS versions, at least one
+ * @param reloadInterval how often the files are checked for changes; zero for never
+ */
+public record TlsSettings(
+        @Nullable Path certificate,
+        @Nullable Path privateKey,
+        @Nullable String privateKeyPassword,
+        @Nullable Path clientCa,
+        ClientCertificate clientCertificate,
+        List<TlsVersion> versions,
+        Duration reloadInterval) {
+
+    /** Whether clients are asked for a certificate, and whether one is required. */
+    public enum ClientCertificate {
+        NONE,
+        OPTIONAL,
+        REQUIRED
+    }
+
+    /** A version of TLS. */
+    public enum TlsVersion implements ValueTypes.Keyword {
+        V1_2("TLSv1.2"),
+        V1_3("TLSv1.3");
+
+        private final String spelling;
+
+        TlsVersion(String spelling) {
+            this.spelling = spelling;
+        }
+
+        /** The name that the Java platform and OpenSSL use. */
+        @Override
+        public String spelling() {
+            return spelling;
+        }
+    }
+
+    public static final Setting<Optional<Path>> CERTIFICATE =
+            Setting.of(
+                    "tls.certificate",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with the server's certificate, followed by its chain.");
+    public static final Setting<Optional<Path>> PRIVATE_KEY =
+            Setting.of(
+                    "tls.private-key",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
+    static final Setting<String> PRIVATE_KEY_PASSWORD =
+            Setting.of(
+                    "tls.private-key-password",
+                    ValueTypes.secret(),
+                    "",
+                    "The password of an encrypted key. Never shown. Prefer the environment to the"
+                            + " command line, which other users of the machine can read.");
+    public static final Setting<Optional<Path>> CLIENT_CA =
+            Setting.of(
+                    "tls.client-ca",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with the CA certificates that verify client certificates.");
+    public static final Setting<ClientCertificate> CLIENT_CERTIFICATE =
+            Setting.of(
+                    "tls.client-certificate",
+                    ValueTypes.choice(ClientCertificate.class),
+                    "none",
+                    "Whether clients are asked for a certificate. `required` refuses those without"
+                            + " one.");
+    static final Setting<List<TlsVersion>> VERSIONS =
+            Setting.of(
+                    "tls.versions",
+                    ValueTypes.choices(TlsVersion.class),
+                    "TLSv1.2,TLSv1.3",
+                    "The accepted TLS versions.");
+    static final Setting<Duration> RELOAD_INTERVAL =
+            Setting.of(
+                    "tls.reload-interval",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
+                    "30s",
+                    "How often the certificate, key and CA files are checked for changes, which"
+                            + " apply to new connections. 0: never.");
+
+    static final Section SECTION =
+            new Section(
+                    "TLS",
+                    "These apply to the `tls` and `wss` listeners.",
+                    List.of(
+                            CERTIFICATE,
+                            PRIVATE_KEY,
+                            PRIVATE_KEY_PASSWORD,
+                            CLIENT_CA,
+                            CLIENT_CERTIFICATE,
+                            VERSIONS,
+                            RELOAD_INTERVAL));
+
+    static TlsSettings of(Values values) {
+        String password = values.get(PRIVATE_KEY_PASSWORD);
+        return new TlsSettings(
+                values.get(CERTIFICATE).orElse(null),
+                values.get(PRIVATE_KEY).orElse(null),
+                password.isEmpty() ? null : password,
+                values.get(CLIENT_CA).orElse(null),
+                values.get(CLIENT_CERTIFICATE),
+                values.get(VERSIONS),
+                values.get(RELOAD_INTERVAL));
+    }
+
+    /** Omits the password, because records are logged. */
+    @Override
+    public String toString() {
+        return "TlsSettings[certificate=" + certificate + ", versions=" + versions + "]";
+    }
+}

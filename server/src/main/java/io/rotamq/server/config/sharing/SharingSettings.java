@@ -1,0 +1,41 @@
+package io.rotamq.server.config.sharing;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.EntryListType;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Section;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.Values;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The settings of shared subscriptions.
+ *
+ * @param enabled whether they are available
+ */
+public record SharingSettings(boolean enabled, SharingRules rules) {
+    public static final Setting<Boolean> ENABLED = GroupOptions.ENABLED;
+    public static final Setting<List<RawValue.Entry>> RULES =
+            Setting.of(
+                    "sharing.rules",
+                    new EntryListType(SharingRule.SCHEMA),
+                    "",
+                    "Options for individual groups. The first rule whose `share` and `filter` match"
+                            + " a group applies. Options that it omits have the values above.");
+
+    public static final Section SECTION =
+            new Section(
+                    "Sharing",
+                    "",
+                    Stream.of(
+                                    List.of(ENABLED),
+                                    GroupOptions.all(GroupOptions.DEFAULT_STRATEGY),
+                                    List.of(RULES))
+                            .<Setting<?>>flatMap(List::stream)
+                            .toList());
+
+    public static SharingSettings of(Values values) throws ConfigurationException {
+        return new SharingSettings(values.get(ENABLED), SharingRules.of(values, values.get(RULES)));
+    }
+}
