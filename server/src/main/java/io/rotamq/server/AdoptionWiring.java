@@ -14,6 +14,7 @@ import io.rotamq.server.adoption.MemoryAmount;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.net.EventLoops;
+import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.stream.StreamLifecycle;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -43,10 +44,10 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
     private final Node adopter;
     private final Cluster cluster;
     private final Ports ports;
-    private final LiveSharing sharing;
+    private final NodeSharing sharing;
 
     private AdoptionWiring(
-            Configuration configuration, Node adopter, Ports ports, LiveSharing sharing) {
+            Configuration configuration, Node adopter, Ports ports, NodeSharing sharing) {
         this.configuration = configuration;
         this.adopter = adopter;
         this.cluster = Objects.requireNonNull(adopter.cluster());
@@ -60,7 +61,7 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             ClusterMembership membership,
             Node node,
             Ports ports,
-            LiveSharing sharing) {
+            NodeSharing sharing) {
         NodeStores stores = membership.nodeStores();
         if (stores == null) {
             return null;

@@ -12,7 +12,6 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
-import io.rotamq.server.admin.Phase;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.config.settings.Configuration;
@@ -25,6 +24,9 @@ import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.Preparation;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
+import io.rotamq.server.sharing.NodeSharing;
+import io.rotamq.server.sharing.StoredRules;
+import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamLifecycle;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.storage.RocksDbStore;
@@ -62,12 +64,12 @@ public final class Broker implements RunningBroker {
     private final @Nullable ClusterMembership membership;
     private final RateLimitedEventLog events;
     private @Nullable ReloadableSecurity access;
-    private @Nullable LiveSharing sharing;
+    private @Nullable NodeSharing sharing;
     private volatile Phase phase = Phase.STARTING;
     private @Nullable Endpoints endpoints;
     private @Nullable AdminServer admin;
     private @Nullable Adoptions adoptions;
-    private @Nullable AdminService adminService;
+    private @Nullable AdminWiring adminWiring;
     private List<Endpoint> listening = List.of();
 
     private Broker(
@@ -114,7 +116,7 @@ public final class Broker implements RunningBroker {
     private static Broker start(Configuration configuration, Security security, StoreOpener opener)
             throws StartException {
         // First, so that liveness probes succeed during a long recovery.
-        AdminServer admin = AdminService.listen(configuration);
+        AdminServer admin = AdminWiring.listen(configuration);
         try {
             return start(configuration, security, opener, admin);
         } catch (StartException | RuntimeException e) {
@@ -155,7 +157,7 @@ public final class Broker implements RunningBroker {
         broker.admin = admin;
         try {
             // The rules come first: recovered groups need their strategy and offline policy.
-            LiveSharing sharing = broker.sharing(configuration);
+            NodeSharing sharing = broker.sharing(configuration);
             broker.sharing = sharing;
             StreamService streams = broker.openStreams(configuration);
             broker.recover();
@@ -289,8 +291,8 @@ public final class Broker implements RunningBroker {
         if (loops.areStarted()) {
             onEachShard(Shard::flush); // includes the writes caused by the disconnects
         }
-        if (adminService != null) {
-            adminService.stop();
+        if (adminWiring != null) {
+            adminWiring.stop();
         }
         loops.stop(STEP);
         AdminServer http = admin;
@@ -349,10 +351,10 @@ public final class Broker implements RunningBroker {
     }
 
     /** Includes the stored runtime rules. */
-    private LiveSharing sharing(Configuration configuration) throws StartException {
+    private NodeSharing sharing(Configuration configuration) throws StartException {
         SharingRules configured = configuration.sharing().rules();
         return data == null
-                ? LiveSharing.restored(node, configured, StoredRules.NONE)
+                ? NodeSharing.restored(node, configured, StoredRules.NONE)
                 : data.sharing(node, configured);
     }
 
@@ -387,7 +389,7 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    private void listen(Configuration configuration, LiveSharing sharing, StreamService streams)
+    private void listen(Configuration configuration, NodeSharing sharing, StreamService streams)
             throws IOException {
         List<Endpoint> bound = new ArrayList<>();
         Endpoints opened = TransportConfiguration.bind(configuration, loops);
@@ -395,8 +397,8 @@ public final class Broker implements RunningBroker {
         for (BoundEndpoint endpoint : opened.bound()) {
             bound.add(new Endpoint(endpoint.name(), endpoint.host(), endpoint.port()));
         }
-        adminService = new AdminService(configuration, node, loops, data, membership, adoptions);
-        adminService.start(admin, () -> phase, sharing, streams, events);
+        adminWiring = new AdminWiring(configuration, node, loops, data, membership, adoptions);
+        adminWiring.start(admin, () -> phase, sharing, streams, events);
         if (admin != null) {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));
         }

@@ -19,13 +19,13 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.admin.Membership;
-import io.rotamq.server.admin.MetricsSink;
-import io.rotamq.server.admin.MetricsSource;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.metrics.MetricsSink;
+import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.replication.ReplicationMetrics;
+import io.rotamq.server.status.Membership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -245,15 +245,15 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     /** Joins the cluster with this node. */
     void join(Node joining) {
         node = joining;
-        Objects.requireNonNull(joining.cluster()).beyond(ClusterMembership::warn);
+        Objects.requireNonNull(joining.cluster()).beyond(ClusterMembership::warnOverPeerLimit);
         joining.joinCluster();
     }
 
-    private static void warn(String peer) {
-        LOG.warn("{}", beyond(List.of(peer)));
+    private static void warnOverPeerLimit(String peer) {
+        LOG.warn("{}", peerLimitProblem(List.of(peer)));
     }
 
-    private static String beyond(List<String> peers) {
+    private static String peerLimitProblem(List<String> peers) {
         return "plain subscribers at %s get nothing that is published here (groups do): more than %d other nodes"
                 .formatted(String.join(", ", peers), Cluster.MOST_PEERS);
     }
@@ -317,7 +317,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         }
         List<String> beyond = names(now, ClusterSnapshot.PeerSnapshot::beyond);
         if (!beyond.isEmpty()) {
-            problems.add(beyond(beyond));
+            problems.add(peerLimitProblem(beyond));
         }
         String replicas = replication == null ? "" : replication.problem();
         if (!replicas.isEmpty()) {
@@ -408,11 +408,11 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         sink.gauge(
                 "rotamq_cluster_peers_beyond",
                 "Other nodes whose plain subscribers get nothing from here, for there are too many",
-                (double) status.peers().stream().filter(Peer::beyond).count());
+                (double) status.peers().stream().filter(Peer::overPeerLimit).count());
         sink.gauge(
                 "rotamq_cluster_facts_not_held",
                 "Facts of this node that etcd is not known to hold",
-                status.unheld());
+                status.unconfirmedRecords());
         counter(
                 sink,
                 "link_frames_sent",

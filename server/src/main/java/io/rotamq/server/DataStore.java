@@ -7,15 +7,17 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.DataDirectory;
-import io.rotamq.server.admin.Durability;
-import io.rotamq.server.admin.HealthCheck;
-import io.rotamq.server.admin.MetricsSink;
-import io.rotamq.server.admin.MetricsSource;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.metrics.MetricsSink;
+import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.replication.ClusterReplication;
+import io.rotamq.server.sharing.NodeSharing;
+import io.rotamq.server.sharing.StoredRules;
+import io.rotamq.server.status.Durability;
+import io.rotamq.server.status.HealthCheck;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.Activity;
 import io.rotamq.storage.RocksDbStore;
@@ -132,9 +134,9 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
      *
      * @throws StartException if the stored rules cannot be decoded
      */
-    LiveSharing sharing(Node node, SharingRules configured) throws StartException {
+    NodeSharing sharing(Node node, SharingRules configured) throws StartException {
         try {
-            return LiveSharing.restored(node, configured, new StoredRules(store));
+            return NodeSharing.restored(node, configured, new StoredRules(store));
         } catch (StoreException e) {
             throw unreadable(e);
         }

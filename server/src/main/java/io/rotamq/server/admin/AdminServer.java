@@ -17,9 +17,16 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
+import io.rotamq.server.api.publish.Publisher;
 import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.logging.RefusedRequestFilter;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.status.Durability;
+import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.Phase;
+import io.rotamq.server.stream.StreamRoutes;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.net.BindException;
@@ -53,7 +60,7 @@ public final class AdminServer {
             Sharing sharing,
             Durability durability,
             Membership membership,
-            Publications publications,
+            Publisher publisher,
             @Nullable StreamService streams,
             EventLog events) {}
 
@@ -103,7 +110,7 @@ public final class AdminServer {
      * @param sharing the share groups and their rules
      * @param durability storage health and backups
      * @param membership the cluster that the broker is in
-     * @param publications takes the messages published over HTTP
+     * @param publisher takes the messages published over HTTP
      * @throws IOException when it cannot listen there
      */
     public static AdminServer start(
@@ -113,13 +120,13 @@ public final class AdminServer {
             Sharing sharing,
             Durability durability,
             Membership membership,
-            Publications publications)
+            Publisher publisher)
             throws IOException {
         return start(
                 listener,
                 phase,
                 sources,
-                new Services(sharing, durability, membership, publications, null, EventLog.NONE));
+                new Services(sharing, durability, membership, publisher, null, EventLog.NONE));
     }
 
     /** The same, with the API of streams if the services include them. */

@@ -4,6 +4,14 @@ import io.helidon.webserver.http.Handler;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.api.publish.PublishHandler;
+import io.rotamq.server.api.resource.BackupHandler;
+import io.rotamq.server.api.resource.ClusterHandler;
+import io.rotamq.server.api.resource.GroupsHandler;
+import io.rotamq.server.api.resource.RulesHandler;
+import io.rotamq.server.metrics.MetricsHandler;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.status.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,8 +41,7 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
                         Route.patch(RULES, request -> rules.set(request, true)),
                         Route.delete(RULES, rules::reset),
                         Route.post("/backup", new BackupHandler(services.durability())),
-                        Route.post(
-                                "/publish", new PublishHandler(services.publications(), phase)))) {
+                        Route.post("/publish", new PublishHandler(services.publisher(), phase)))) {
             routes.add(
                     route.exposedTo(
                             route.role() == Role.VIEWER

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.status.Durability;
+import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,8 +46,8 @@ class AdminServerTest {
                         List.of(sink -> sources.forEach(each -> each.collect(sink))),
                         new NoGroups(),
                         Durability.NONE,
-                        Membership.ALONE,
-                        new NoPublications());
+                        Membership.STANDALONE,
+                        new NoPublisher());
     }
 
     @AfterEach
@@ -163,8 +167,8 @@ class AdminServerTest {
                                         List.of(),
                                         new NoGroups(),
                                         Durability.NONE,
-                                        Membership.ALONE,
-                                        new NoPublications()))
+                                        Membership.STANDALONE,
+                                        new NoPublisher()))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
                         "cannot listen on 127.0.0.1:%d (admin): Address already in use"
@@ -178,8 +182,8 @@ class AdminServerTest {
                                         List.of(),
                                         new NoGroups(),
                                         Durability.NONE,
-                                        Membership.ALONE,
-                                        new NoPublications()))
+                                        Membership.STANDALONE,
+                                        new NoPublisher()))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cannot listen on host.invalid:0 (admin): unknown host");
     }

@@ -4,6 +4,7 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.sharing.Sharing;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -3,14 +3,14 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.admin.AdminServer;
-import io.rotamq.server.admin.Durability;
-import io.rotamq.server.admin.Membership;
 import io.rotamq.server.admin.NoGroups;
-import io.rotamq.server.admin.NoPublications;
-import io.rotamq.server.admin.Phase;
+import io.rotamq.server.admin.NoPublisher;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.status.Durability;
+import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,7 +44,7 @@ class ClusterCommandTest {
                         new NoGroups(),
                         Durability.NONE,
                         membership,
-                        new NoPublications());
+                        new NoPublisher());
     }
 
     @AfterEach
@@ -89,7 +89,7 @@ class ClusterCommandTest {
 
     @Test
     void saysThatABrokerIsAlone() throws IOException {
-        serve(Membership.ALONE);
+        serve(Membership.STANDALONE);
         assertThat(status()).isZero();
         assertThat(out.toString()).contains("alone");
     }

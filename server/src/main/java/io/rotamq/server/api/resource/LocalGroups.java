@@ -5,7 +5,6 @@ import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.server.admin.GroupViews;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.Futures;

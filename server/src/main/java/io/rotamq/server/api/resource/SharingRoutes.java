@@ -1,8 +1,6 @@
 package io.rotamq.server.api.resource;
 
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.server.admin.RulesHandler;
-import io.rotamq.server.admin.Sharing;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
@@ -10,6 +8,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.sharing.Sharing;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.publish;
 
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.text.Numbers;

@@ -2,12 +2,13 @@ package io.rotamq.server.admin;
 
 import io.rotamq.core.Submissions;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.server.api.publish.Publisher;
 
 /** A broker at which nobody publishes. */
-public final class NoPublications implements Publications {
+public final class NoPublisher implements Publisher {
     @Override
-    public Bounds bounds() {
-        return new Bounds(1_024, 2, true);
+    public Limits limits() {
+        return new Limits(1_024, 2, true);
     }
 
     @Override

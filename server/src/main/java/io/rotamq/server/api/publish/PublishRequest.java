@@ -1,13 +1,13 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.publish;
 
-import static io.rotamq.server.admin.JsonObject.bad;
+import static io.rotamq.server.api.publish.JsonObject.bad;
 
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.Utf8;
-import io.rotamq.server.admin.Publications.Bounds;
 import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.publish.Publisher.Limits;
 import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -45,11 +45,11 @@ final class PublishRequest {
     private static final Pattern LINE_WRAPS = Pattern.compile("[\\r\\n]");
 
     private final JsonObject body;
-    private final Bounds bounds;
+    private final Limits limits;
 
-    private PublishRequest(JsonObject body, Bounds bounds) {
+    private PublishRequest(JsonObject body, Limits limits) {
         this.body = body;
-        this.bounds = bounds;
+        this.limits = limits;
     }
 
     /** The message exceeds the packet size limit; the text is for the caller. Stackless. */
@@ -69,21 +69,21 @@ final class PublishRequest {
         }
     }
 
-    static Publish read(JsonNode body, Bounds bounds) throws ApiException, TooLarge {
+    static Publish read(JsonNode body, Limits bounds) throws ApiException, TooLarge {
         return new PublishRequest(new JsonObject(body, "", KEYS), bounds).publish();
     }
 
     private Publish publish() throws ApiException, TooLarge {
         TopicName topic = topic();
         byte[] payload = payload();
-        int qos = (int) body.number("qos", Math.min(1, bounds.maximumQos()), bounds.maximumQos());
+        int qos = (int) body.number("qos", Math.min(1, limits.maximumQos()), limits.maximumQos());
         boolean retain = retain();
         JsonObject stated = body.object("properties", PROPERTIES);
         long expiry = stated.number("message-expiry", -1, MAX_EXPIRY);
         byte[] properties = properties(stated, payload);
         long size = (long) HEADER_BYTES + topic.length() + payload.length + properties.length;
-        if (size > bounds.largest()) {
-            throw new TooLarge(size, bounds.largest());
+        if (size > limits.maxPacketSize()) {
+            throw new TooLarge(size, limits.maxPacketSize());
         }
         return new Publish(
                 topic, payload, qos, retain, false, qos == 0 ? 0 : 1, expiry, properties);
@@ -149,7 +149,7 @@ final class PublishRequest {
 
     private boolean retain() throws ApiException {
         boolean retain = body.flag("retain");
-        if (retain && !bounds.retain()) {
+        if (retain && !limits.retain()) {
             throw bad("retain", body.path("retain"), "false (retained messages are not available)");
         }
         return retain;

@@ -1,7 +1,5 @@
-package io.rotamq.server;
+package io.rotamq.server.metrics;
 
-import io.rotamq.server.admin.MetricsSink;
-import io.rotamq.server.admin.MetricsSource;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.TransportCounters;
 

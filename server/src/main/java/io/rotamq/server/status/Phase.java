@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.status;
 
 /** The broker's lifecycle state. */
 public enum Phase {

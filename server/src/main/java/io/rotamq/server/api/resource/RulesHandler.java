@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
@@ -7,6 +7,7 @@ import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.sharing.Sharing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,7 +66,7 @@ public record RulesHandler(Sharing sharing) {
         } catch (ConfigurationException e) {
             throw ApiException.badRequest(
                     String.valueOf(e.getMessage()).replaceFirst("^request: ", ""));
-        } catch (Sharing.NoAgreement e) {
+        } catch (Sharing.UnconfirmedChangeException e) {
             throw ApiException.unavailable(String.valueOf(e.getMessage()));
         }
     }
@@ -74,7 +75,7 @@ public record RulesHandler(Sharing sharing) {
     public boolean remove(Glob share, Glob filter) throws ApiException {
         try {
             return sharing.reset(share, filter);
-        } catch (Sharing.NoAgreement e) {
+        } catch (Sharing.UnconfirmedChangeException e) {
             throw ApiException.unavailable(String.valueOf(e.getMessage()));
         }
     }

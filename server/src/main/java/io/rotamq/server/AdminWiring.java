@@ -9,15 +9,10 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.EventLog;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.server.admin.AdminServer;
-import io.rotamq.server.admin.Durability;
-import io.rotamq.server.admin.Membership;
-import io.rotamq.server.admin.MetricsSource;
-import io.rotamq.server.admin.Phase;
-import io.rotamq.server.admin.Publications;
-import io.rotamq.server.admin.StreamMetrics;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Nodes;
+import io.rotamq.server.api.publish.Publisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.GroupRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
@@ -27,8 +22,16 @@ import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.metrics.NodeMetrics;
+import io.rotamq.server.metrics.TransportMetrics;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ReplicationRoutes;
+import io.rotamq.server.sharing.NodeSharing;
+import io.rotamq.server.status.Durability;
+import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.Phase;
+import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wires the admin API of a recovered node: its metrics, its routes and its queries to other nodes.
  */
-final class AdminService {
+final class AdminWiring {
     private final Configuration configuration;
     private final Node node;
     private final EventLoops loops;
@@ -48,7 +51,7 @@ final class AdminService {
     private final @Nullable Adoptions adoptions;
     private List<ApiModule> modules = List.of();
 
-    AdminService(
+    AdminWiring(
             Configuration configuration,
             Node node,
             EventLoops loops,
@@ -78,7 +81,7 @@ final class AdminService {
     void start(
             @Nullable AdminServer server,
             Supplier<Phase> phase,
-            LiveSharing sharing,
+            NodeSharing sharing,
             StreamService streams,
             EventLog events) {
         if (server == null && membership == null) {
@@ -88,8 +91,8 @@ final class AdminService {
                 new AdminServer.Services(
                         sharing,
                         data == null ? Durability.NONE : data,
-                        membership == null ? Membership.ALONE : membership,
-                        publications(),
+                        membership == null ? Membership.STANDALONE : membership,
+                        publisher(),
                         streams,
                         events);
         List<MetricsSource> sources = metrics(streams);
@@ -173,17 +176,17 @@ final class AdminService {
         return nodes;
     }
 
-    private Publications publications() {
+    private Publisher publisher() {
         CoreSettings.Protocol protocol =
                 CoreConfiguration.of(configuration, node.shards()).protocol();
-        Publications.Bounds bounds =
-                new Publications.Bounds(
+        Publisher.Limits bounds =
+                new Publisher.Limits(
                         configuration.limits().maxPacketSize(),
                         protocol.maximumQos(),
                         protocol.retainAvailable());
-        return new Publications() {
+        return new Publisher() {
             @Override
-            public Bounds bounds() {
+            public Limits limits() {
                 return bounds;
             }
 

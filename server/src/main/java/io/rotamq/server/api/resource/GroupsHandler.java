@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -9,6 +9,8 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.status.Membership;
 import java.io.OutputStream;
 import tools.jackson.core.JsonGenerator;
 

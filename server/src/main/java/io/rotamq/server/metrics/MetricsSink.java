@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.metrics;
 
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;

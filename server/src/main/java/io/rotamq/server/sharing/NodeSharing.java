@@ -1,4 +1,4 @@
-package io.rotamq.server;
+package io.rotamq.server.sharing;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
@@ -6,7 +6,6 @@ import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.admin.Sharing;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
@@ -25,13 +24,13 @@ import org.slf4j.LoggerFactory;
  * rules are persisted if storage is enabled. In a cluster, a change takes effect on all nodes once
  * etcd has committed it; the local copy applies after a restart until etcd is reached.
  */
-public final class LiveSharing implements Sharing {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveSharing.class);
+public final class NodeSharing implements Sharing {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSharing.class);
 
     private final Node node;
     private SharingRules configured;
     private final StoredRules stored;
-    private final @Nullable AgreedRules clusterRules;
+    private final @Nullable ClusterRules clusterRules;
     private volatile SharingRules rules;
     private volatile List<String> ruleErrors = List.of();
 
@@ -40,7 +39,7 @@ public final class LiveSharing implements Sharing {
 
     private boolean synced;
 
-    private LiveSharing(Node node, SharingRules configured, StoredRules stored) {
+    private NodeSharing(Node node, SharingRules configured, StoredRules stored) {
         this.node = node;
         this.configured = configured;
         this.rules = configured;
@@ -50,12 +49,12 @@ public final class LiveSharing implements Sharing {
         this.clusterRules =
                 book == null || cluster == null
                         ? null
-                        : new AgreedRules(book, cluster.ports().node());
+                        : new ClusterRules(book, cluster.ports().node());
     }
 
     /** Applies the configured rules and the stored runtime rules. Call before the shards start. */
-    public static LiveSharing restored(Node node, SharingRules configured, StoredRules stored) {
-        LiveSharing sharing = new LiveSharing(node, configured, stored);
+    public static NodeSharing restored(Node node, SharingRules configured, StoredRules stored) {
+        NodeSharing sharing = new NodeSharing(node, configured, stored);
         sharing.restore();
         return sharing;
     }
@@ -81,7 +80,7 @@ public final class LiveSharing implements Sharing {
 
     /** Applies the cluster's current rules and stores a local copy. */
     private synchronized void applyClusterRules() {
-        AgreedRules.Parsed now = clusterRules == null ? null : clusterRules.rules();
+        ClusterRules.Parsed now = clusterRules == null ? null : clusterRules.rules();
         if (now == null) {
             return;
         }
@@ -89,7 +88,7 @@ public final class LiveSharing implements Sharing {
             synced = true;
             persisted.stream()
                     .filter(rule -> !now.rules().contains(rule))
-                    .forEach(LiveSharing::logDropped);
+                    .forEach(NodeSharing::logDropped);
         }
         if (!now.errors().equals(ruleErrors)) {
             now.errors().forEach(LOG::warn);
@@ -149,7 +148,8 @@ public final class LiveSharing implements Sharing {
     }
 
     @Override
-    public void set(SharingRule rule, boolean merged) throws ConfigurationException, NoAgreement {
+    public void set(SharingRule rule, boolean merged)
+            throws ConfigurationException, UnconfirmedChangeException {
         if (clusterRules == null) {
             setStandalone(rule, merged);
         } else {
@@ -172,7 +172,7 @@ public final class LiveSharing implements Sharing {
     }
 
     @Override
-    public boolean reset(Glob share, Glob filter) throws NoAgreement {
+    public boolean reset(Glob share, Glob filter) throws UnconfirmedChangeException {
         if (clusterRules == null
                 ? !resetStandalone(share, filter)
                 : !clusterRules.reset(share, filter)) {

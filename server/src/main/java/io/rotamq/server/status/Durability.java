@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.status;
 
 import java.nio.file.Path;
 import java.util.Optional;

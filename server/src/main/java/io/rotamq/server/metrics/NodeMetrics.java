@@ -1,4 +1,4 @@
-package io.rotamq.server;
+package io.rotamq.server.metrics;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.latency.Histogram;
@@ -9,9 +9,7 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.admin.HealthCheck;
-import io.rotamq.server.admin.MetricsSink;
-import io.rotamq.server.admin.MetricsSource;
+import io.rotamq.server.status.HealthCheck;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Locale;

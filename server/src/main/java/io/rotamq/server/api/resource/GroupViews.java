@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;

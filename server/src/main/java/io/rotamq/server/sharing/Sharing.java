@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.sharing;
 
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -30,10 +30,10 @@ public interface Sharing {
     }
 
     /** etcd did not confirm a change of the cluster's rules; the message is for the operator. */
-    final class NoAgreement extends Exception {
+    final class UnconfirmedChangeException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        public NoAgreement(String message) {
+        public UnconfirmedChangeException(String message) {
             super(message, null, false, false);
         }
     }
@@ -42,16 +42,17 @@ public interface Sharing {
      * Sets a rule, as {@link SharingRules#with} says. The change applies to the next message.
      *
      * @throws ConfigurationException when there are too many rules
-     * @throws NoAgreement in a cluster, when etcd did not confirm the change
+     * @throws UnconfirmedChangeException in a cluster, when etcd did not confirm the change
      * @throws io.rotamq.core.port.StoreException when it cannot be stored; nothing is changed then
      */
-    void set(SharingRule rule, boolean merged) throws ConfigurationException, NoAgreement;
+    void set(SharingRule rule, boolean merged)
+            throws ConfigurationException, UnconfirmedChangeException;
 
     /**
      * Removes the runtime rule with these patterns; false if there is none.
      *
-     * @throws NoAgreement as {@link #set}
+     * @throws UnconfirmedChangeException as {@link #set}
      * @throws io.rotamq.core.port.StoreException when that cannot be stored
      */
-    boolean reset(Glob share, Glob filter) throws NoAgreement;
+    boolean reset(Glob share, Glob filter) throws UnconfirmedChangeException;
 }

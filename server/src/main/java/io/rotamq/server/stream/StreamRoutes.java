@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.stream;
 
 import io.helidon.http.Status;
 import io.rotamq.core.stream.Redrive;
@@ -13,8 +13,6 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.OptionalPaging;
-import io.rotamq.server.stream.StreamService;
-import io.rotamq.server.stream.StreamViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

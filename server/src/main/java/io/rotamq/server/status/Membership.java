@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.status;
 
 import io.rotamq.replication.ReplicationStatus;
 import java.util.List;
@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The cluster's status, for the admin API. Thread-safe. */
 public interface Membership {
     /** For a standalone broker. */
-    Membership ALONE = Optional::empty;
+    Membership STANDALONE = Optional::empty;
 
     /** This node's name; {@code local} for a standalone broker. */
     default String node() {
@@ -26,18 +26,18 @@ public interface Membership {
      * The cluster as one node sees it.
      *
      * @param problem what is wrong; empty if nothing is
-     * @param known the number of other nodes' records in etcd
-     * @param announced the number of records that this node publishes in etcd
-     * @param unheld how many of those etcd has not confirmed
+     * @param remoteRecords the number of other nodes' records in etcd
+     * @param localRecords the number of records that this node publishes in etcd
+     * @param unconfirmedRecords how many of those etcd has not confirmed
      * @param owners sessions whose owner is known
      */
     record Status(
             String node,
             long incarnation,
             String problem,
-            int known,
-            int announced,
-            int unheld,
+            int remoteRecords,
+            int localRecords,
+            int unconfirmedRecords,
             int owners,
             Etcd etcd,
             List<Peer> peers) {}
@@ -55,8 +55,8 @@ public interface Membership {
      * Another node.
      *
      * @param registered whether etcd has it
-     * @param beyond whether it exceeds the peer limit, so that its plain subscribers get nothing
-     *     from this node
+     * @param overPeerLimit whether it exceeds the peer limit, so that its plain subscribers get
+     *     nothing from this node
      * @param breaker the state of the link's circuit breaker
      */
     record Peer(
@@ -65,7 +65,7 @@ public interface Membership {
             String software,
             boolean registered,
             boolean reachable,
-            boolean beyond,
+            boolean overPeerLimit,
             String breaker,
             int members,
             long queuedBytes,

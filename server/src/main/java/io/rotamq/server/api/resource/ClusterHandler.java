@@ -1,10 +1,11 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.rotamq.replication.ReplicationStatus;
+import io.rotamq.server.status.Membership;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +19,7 @@ public record ClusterHandler(Membership membership) implements Handler {
                         .status()
                         .map(status -> view(status, membership))
                         .orElseGet(() -> Map.of("enabled", false));
-        Json.send(response, Status.OK_200, view);
+        JsonResponse.send(response, Status.OK_200, view);
     }
 
     public static Map<String, Object> view(Membership.Status status, Membership membership) {
@@ -27,9 +28,9 @@ public record ClusterHandler(Membership membership) implements Handler {
         view.put("node", status.node());
         view.put("incarnation", status.incarnation());
         view.put("problem", status.problem());
-        view.put("facts-of-others", status.known());
-        view.put("facts-announced", status.announced());
-        view.put("facts-not-held", status.unheld());
+        view.put("facts-of-others", status.remoteRecords());
+        view.put("facts-announced", status.localRecords());
+        view.put("facts-not-held", status.unconfirmedRecords());
         view.put("session-owners", status.owners());
         Membership.Etcd etcd = status.etcd();
         Map<String, Object> registry = new LinkedHashMap<>();
@@ -51,7 +52,7 @@ public record ClusterHandler(Membership membership) implements Handler {
         view.put("software", peer.software());
         view.put("registered", peer.registered());
         view.put("reachable", peer.reachable());
-        view.put("beyond-limit", peer.beyond());
+        view.put("beyond-limit", peer.overPeerLimit());
         view.put("breaker", peer.breaker());
         view.put("members", peer.members());
         view.put("queued-bytes", peer.queuedBytes());

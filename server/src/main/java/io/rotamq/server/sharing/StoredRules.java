@@ -1,4 +1,4 @@
-package io.rotamq.server;
+package io.rotamq.server.sharing;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;

@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.metrics;
 
 /** A part of the broker that reports metrics. */
 @FunctionalInterface

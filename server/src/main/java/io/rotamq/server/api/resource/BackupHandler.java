@@ -1,8 +1,9 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.status.Durability;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

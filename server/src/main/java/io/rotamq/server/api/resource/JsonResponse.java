@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.resource;
 
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerResponse;
@@ -6,8 +6,8 @@ import io.rotamq.server.api.ApiJson;
 import java.util.Map;
 
 /** For handlers that write their own response. */
-final class Json {
-    private Json() {}
+final class JsonResponse {
+    private JsonResponse() {}
 
     static void send(ServerResponse response, Status status, Map<String, ?> body) {
         response.status(status)

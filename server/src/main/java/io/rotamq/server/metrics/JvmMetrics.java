@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.metrics;
 
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;

@@ -1,11 +1,11 @@
-package io.rotamq.server;
+package io.rotamq.server.sharing;
 
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.Rulebook;
-import io.rotamq.server.admin.Sharing.NoAgreement;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.sharing.Sharing.UnconfirmedChangeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * The cluster-wide runtime rules in etcd, as {@link SharingRule}s. Thread-safe; a change blocks
  * until etcd answers or times out.
  */
-final class AgreedRules {
+final class ClusterRules {
     /** Longer than the etcd client's own timeouts. */
     private static final long TIMEOUT_SECONDS = 20;
 
     private final Rulebook book;
     private final String node;
 
-    AgreedRules(Rulebook book, String node) {
+    ClusterRules(Rulebook book, String node) {
         this.book = book;
         this.node = node;
     }
@@ -81,7 +81,7 @@ final class AgreedRules {
     /**
      * @param merged whether to keep the existing rule's options that this one does not set
      */
-    void set(SharingRule rule, boolean merged) throws NoAgreement {
+    void set(SharingRule rule, boolean merged) throws UnconfirmedChangeException {
         change(
                 rule.share(),
                 rule.filter(),
@@ -96,11 +96,12 @@ final class AgreedRules {
     }
 
     /** False if there is no such rule. */
-    boolean reset(Glob share, Glob filter) throws NoAgreement {
+    boolean reset(Glob share, Glob filter) throws UnconfirmedChangeException {
         return change(share, filter, present -> null);
     }
 
-    private boolean change(Glob share, Glob filter, Rulebook.Change change) throws NoAgreement {
+    private boolean change(Glob share, Glob filter, Rulebook.Change change)
+            throws UnconfirmedChangeException {
         Outcome outcome = new Outcome();
         book.change(share.pattern(), filter.pattern(), change, outcome);
         String problem;
@@ -115,7 +116,7 @@ final class AgreedRules {
             Thread.currentThread().interrupt();
             problem = unknown("interrupted");
         }
-        throw new NoAgreement(problem);
+        throw new UnconfirmedChangeException(problem);
     }
 
     private String unknown(String reason) {
@@ -154,7 +155,7 @@ final class AgreedRules {
         }
 
         private void fail(String problem) {
-            changed.completeExceptionally(new NoAgreement(problem));
+            changed.completeExceptionally(new UnconfirmedChangeException(problem));
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.metrics;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;

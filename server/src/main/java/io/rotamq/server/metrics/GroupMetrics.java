@@ -1,4 +1,4 @@
-package io.rotamq.server;
+package io.rotamq.server.metrics;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.share.Group;
@@ -6,10 +6,6 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Tally;
-import io.rotamq.server.admin.MetricsSink;
-import io.rotamq.server.admin.MetricsSource;
-import io.rotamq.server.metrics.CardinalityLimit;
-import io.rotamq.server.metrics.LabelValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.api.publish;
 
 import io.helidon.http.Status;
 import io.rotamq.core.Submissions;
@@ -6,6 +6,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,16 +31,16 @@ public final class PublishHandler implements Route.Handler {
     private static final long MEMORY_BUDGET = 64L << 20;
     private static final long TIMEOUT_SECONDS = 60;
 
-    private final Publications publications;
+    private final Publisher publisher;
     private final Supplier<Phase> phase;
     private final long maxBodySize;
     private final Semaphore permits;
 
-    public PublishHandler(Publications publications, Supplier<Phase> phase) {
-        this.publications = publications;
+    public PublishHandler(Publisher publisher, Supplier<Phase> phase) {
+        this.publisher = publisher;
         this.phase = phase;
         // As base64 a message is a third larger; text with many escapes may be too large.
-        this.maxBodySize = ENVELOPE_BYTES + 2 * publications.bounds().largest();
+        this.maxBodySize = ENVELOPE_BYTES + 2 * publisher.limits().maxPacketSize();
         this.permits =
                 new Semaphore((int) (Math.max(MEMORY_BUDGET, 2 * maxBodySize) / PERMIT_BYTES));
     }
@@ -76,11 +77,11 @@ public final class PublishHandler implements Route.Handler {
 
     private Object publish(ApiRequest request) throws ApiException, IOException {
         try {
-            Publish publish = PublishRequest.read(request.body(maxBodySize), publications.bounds());
+            Publish publish = PublishRequest.read(request.body(maxBodySize), publisher.limits());
             request.auditAs((publish.retain() ? "retained, topic " : "topic ") + publish.topic());
             PendingPublish pending = new PendingPublish();
             if (phase.get() == Phase.READY) {
-                publications.submit(publish, pending);
+                publisher.submit(publish, pending);
             } else {
                 pending.refused("the broker does not run");
             }

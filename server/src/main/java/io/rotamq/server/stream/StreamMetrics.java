@@ -1,4 +1,4 @@
-package io.rotamq.server.admin;
+package io.rotamq.server.stream;
 
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -6,7 +6,8 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
-import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.metrics.MetricsSink;
+import io.rotamq.server.metrics.MetricsSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
