@@ -259,8 +259,8 @@ public final class ClientConnection implements AttachedClient {
     }
 
     /**
-     * Confirms a removal. Even if there was nothing to remove, that may rest on an uncommitted
-     * record.
+     * Acknowledges a removal. A durable session waits for the commit even if nothing was removed,
+     * since an earlier removal may be uncommitted.
      */
     void confirm(Packet packet, Session session) {
         if (session.isDurable()) {

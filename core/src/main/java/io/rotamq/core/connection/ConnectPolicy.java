@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a CONNECT against the settings, and derives the terms that the CONNACK announces. */
+/** Checks a CONNECT against the settings, and derives the values that the CONNACK announces. */
 final class ConnectPolicy {
     /** Bytes of a successful MQTT 5 CONNACK with only the properties that are always sent. */
     private static final int SMALLEST_CONNACK = 16;

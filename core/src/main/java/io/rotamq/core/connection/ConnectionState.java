@@ -9,7 +9,7 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
 
-/** The terms of an accepted CONNECT. Owned by the connection's shard. */
+/** The state of a connection whose CONNECT was accepted. Owned by the connection's shard. */
 final class ConnectionState {
     final ProtocolVersion version;
     final SessionEntry entry;

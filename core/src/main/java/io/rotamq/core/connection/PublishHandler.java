@@ -234,7 +234,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
     }
 
-    /** MQTT 3 has no negative acknowledgement, so there it is a positive one. */
+    /** MQTT 3 has no negative acknowledgement, so its clients get a positive one. */
     private void reject(Publish publish, ReasonCode code, String reason) {
         if (publish.qos() == 0) {
             return;
@@ -286,7 +286,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
     }
 
-    /** Only then is it safe to stop reading: a consumer's acknowledgements must get through. */
+    /**
+     * Reading may be paused only for a pure publisher: a consumer's acknowledgements must get
+     * through.
+     */
     private boolean onlyPublishes() {
         Session session = peer.session();
         return session.subscriptions().isEmpty()

@@ -39,7 +39,9 @@ public final class SubscribeHandler {
     private static final List<ReasonCode> GRANTED =
             List.of(ReasonCode.SUCCESS, ReasonCode.GRANTED_QOS_1, ReasonCode.GRANTED_QOS_2);
 
-    /** User property of SUBSCRIBE, repeated: routing keys that the client takes. */
+    /**
+     * A repeatable user property of SUBSCRIBE: a glob of the routing keys that the client accepts.
+     */
     private static final String KEY_FILTER = "key-filter";
 
     private static final String NOT_STORED = "the durable subscription could not be stored";
@@ -273,7 +275,7 @@ public final class SubscribeHandler {
         client.confirm(unsuback, peer.session());
     }
 
-    /** What SUBACK says about one filter. */
+    /** The SUBACK result for one filter. */
     private record Answer(ReasonCode code, @Nullable String problem) {
         static final Answer EXHAUSTED =
                 new Answer(
@@ -381,7 +383,7 @@ public final class SubscribeHandler {
         return tooMuch ? null : KeyFilter.of(globs);
     }
 
-    /** Makes the session a member of a group, as far as the rules of the group allow. */
+    /** Adds the session to a group, if the group's rules allow it. */
     private Answer join(
             SubscriptionFilter filter,
             SubscribeRequest request,
@@ -452,7 +454,9 @@ public final class SubscribeHandler {
         return new Answer(GRANTED.get(qos), null);
     }
 
-    /** A shared subscription never does [MQTT-4.8.2]; else as Retain Handling says. */
+    /**
+     * A shared subscription gets no retained messages [MQTT-4.8.2]; others follow Retain Handling.
+     */
     private static boolean replaysRetained(
             SubscriptionFilter filter, SubscribeRequest request, boolean isNew) {
         return !filter.isShared()

@@ -4,12 +4,12 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 
 /**
- * What a durable group is owed and no durable session holds.
+ * A stored reference to a message that a durable group must deliver and no durable session holds.
  *
  * @param group as {@code $share/...}
- * @param message number of the message
- * @param begun whether a QoS 2 PUBLISH of it may have reached a member whose session ends with its
- *     connection: then nobody else may get it
+ * @param message the message's id
+ * @param begun whether it may have been sent at QoS 2 to a member whose session is not stored; no
+ *     other member may then get it
  */
 public record BacklogRecord(String group, long message, boolean begun) {
     private static final int VERSION = 1;

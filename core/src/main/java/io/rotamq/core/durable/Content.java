@@ -5,18 +5,18 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 
 /**
- * An application message as it is stored.
+ * The stored form of an application message.
  *
  * @param publish without DUP and packet identifier, which belong to a connection
- * @param publisher client identifier; empty for the broker
- * @param arrival orders messages
- * @param arrived when it did, milliseconds of the wall clock; {@link #UNKNOWN} if an older version
- *     stored it
- * @param deadline milliseconds of the wall clock; {@link #NEVER} without an expiry
+ * @param publisher the client identifier; empty for the broker
+ * @param arrival its arrival number, which orders messages
+ * @param arrived its arrival time in milliseconds of the wall clock; {@link #UNKNOWN} if an older
+ *     version stored it
+ * @param deadline its expiry time in milliseconds of the wall clock, or {@link #NEVER}
  */
 public record Content(
         Publish publish, String publisher, long arrival, long arrived, long deadline) {
-    /** Of records with a content: since then the time of arrival is among it. */
+    /** The format version of records that embed this one. Version 2 added the arrival time. */
     static final int VERSION = 2;
 
     public static final long UNKNOWN = -1;

@@ -4,12 +4,12 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 
 /**
- * What a durable session is owed.
+ * A queued or in-flight delivery of a durable session.
  *
  * @param sequence orders the deliveries of a session
- * @param message number of the message
- * @param group the group that it came through, as {@code $share/...}; empty for none
- * @param packetId of what may have been sent; else 0
+ * @param message the message's id
+ * @param group the group that dispatched it, as {@code $share/...}; empty for a plain subscription
+ * @param packetId 0 unless it may have been sent
  */
 public record DeliveryRecord(
         long session,
@@ -23,9 +23,9 @@ public record DeliveryRecord(
 
     private static final Stage[] STAGES = Stage.values();
 
-    /** How far it is. The order never changes: the numbers are on disk. */
+    /** The delivery's progress. The ordinals are stored, so the order must never change. */
     public enum Stage {
-        /** Waits. At QoS 1 it may have been sent at the very end, or by an older version. */
+        /** Queued. At QoS 1 it may have been sent just before a crash, or by an older version. */
         WAITING,
         /** A PUBLISH may have been sent. */
         PUBLISHED,
@@ -34,9 +34,9 @@ public record DeliveryRecord(
     }
 
     /**
-     * Under which it is delivered.
+     * The subscription options that apply to the delivery.
      *
-     * @param qos granted, whatever that of the message
+     * @param qos the granted QoS, which may exceed the message's
      * @param replayed whether it is a retained message for a new subscription
      */
     public record Terms(

@@ -4,7 +4,7 @@ import io.rotamq.core.port.Batch;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Fields of records whose length varies: the length, then the bytes. */
+/** Writes the flags and length-prefixed fields of records; {@link RecordReader} reads them. */
 final class Fields {
     private Fields() {}
 

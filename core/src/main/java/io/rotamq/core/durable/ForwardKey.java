@@ -3,9 +3,10 @@ package io.rotamq.core.durable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for the group in a {@link BacklogRecord} while the message is on its way to another node.
+ * Replaces the group name in a {@link BacklogRecord} while the message is being forwarded to
+ * another node.
  *
- * @param receipt under which that node remembers a QoS 2 message of a group
+ * @param receipt the id under which that node remembers a group's QoS 2 message
  * @param group empty if the message is for that node's plain subscribers
  */
 public record ForwardKey(String node, long receipt, String group) {
@@ -20,7 +21,10 @@ public record ForwardKey(String node, long receipt, String group) {
         return new ForwardKey(parts[1], Long.parseLong(parts[2]), parts[3]);
     }
 
-    /** Identifies one attempt to send one message: it may come the same way again later. */
+    /**
+     * Identifies one attempt to forward a message, since the same message may be forwarded again
+     * later.
+     */
     public static long receiptOf(long frameId, long identity) {
         return frameId ^ identity * 0x9E37_79B9_7F4A_7C15L;
     }

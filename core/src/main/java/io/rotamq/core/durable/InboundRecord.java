@@ -3,7 +3,7 @@ package io.rotamq.core.durable;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 
-/** A QoS 2 publish of a durable session that is owned by the broker and not released yet. */
+/** The packet identifier of a durable session's inbound QoS 2 publish that awaits its PUBREL. */
 public record InboundRecord(long session, int packetId) {
     private static final int VERSION = 1;
 

@@ -11,17 +11,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one shard on their way to the store. They are collected while the shard works and
- * handed over in one piece at the end of its turn, and before it tells another shard anything that
- * rests on them: what is handed over first is committed first, whichever shard it comes from. Owned
- * by the shard.
+ * Batches one shard's writes to the store, and runs actions when they are committed. A batch is
+ * submitted at the end of the event loop's turn, and before the shard tells another shard anything
+ * that depends on it. The store commits batches in order of submission, across all shards. Owned by
+ * the shard.
  *
- * <p>Records are essential to the store ({@link Batch#essential}): whether it has room is asked
- * before something new is accepted, not when its consequences are written down. So a commit fails
- * only with the store as a whole, and then everything fails that waits for one.
+ * <p>Batches are {@linkplain Batch#essential essential}: free space is checked before new work is
+ * accepted, not when its consequences are written. So a commit fails only if the whole store fails,
+ * and then every waiting action fails.
  */
 public final class Journal {
-    /** Batches at the store beyond which the end of a turn hands over no more. */
+    /** With this many uncommitted batches, the end of a turn submits no more. */
     private static final int MAXIMUM_FLIGHTS = 4;
 
     private final Store store;
@@ -36,23 +36,23 @@ public final class Journal {
     private int flights;
     private @Nullable Failure failure;
 
-    /** The shard, as its journal sees it. */
+    /** What the journal needs from its shard. */
     public interface Home {
-        /** Lets the shard have a turn soon. */
+        /** Schedules a turn of the event loop. */
         void wake();
 
-        /** Brings the flight to {@link #settle} on the shard; called by threads of the store. */
+        /** Must call {@link Flight#settle} on the shard. Called by the store's threads. */
         void landed(Flight flight);
     }
 
-    /** What waits for the commit of all that was written before. */
+    /** An action that waits for the commit of everything written before it. */
     public interface Action {
         void committed();
 
-        /** The store has failed: nothing is known of what was written. */
+        /** The store has failed, and it is unknown what was committed. */
         default void failed() {}
 
-        /** For what has to go on though the store has failed. */
+        /** An action that runs even if the store has failed. */
         static Action eitherWay(Runnable action) {
             return new Action() {
                 @Override
@@ -80,7 +80,7 @@ public final class Journal {
         this.home = home;
     }
 
-    /** One batch from the store's hands back to the shard. */
+    /** A submitted batch, until the shard has processed its outcome. */
     public final class Flight implements Store.Commit {
         private final Batch batch;
         private final long position;
@@ -103,13 +103,13 @@ public final class Journal {
             home.landed(this);
         }
 
-        /** On the shard: what waited for it goes on. */
+        /** Runs the actions that waited for this batch; on the shard. */
         public void settle() {
             Journal.this.settle(this);
         }
     }
 
-    /** Whether something new may be accepted that would have to be stored. */
+    /** Whether the store can accept new work. */
     public boolean accepts() {
         return failure == null && store.state() instanceof Store.State.Accepting;
     }
@@ -119,12 +119,12 @@ public final class Journal {
         return store.state() instanceof Store.State.Unavailable;
     }
 
-    /** Whether nothing is stored any more. */
+    /** Whether the store has failed for good. */
     public boolean hasFailed() {
         return failure != null || store.state() instanceof Store.State.Failed;
     }
 
-    /** Where the next record is written; one at a time. */
+    /** Returns the batch to write one record to; call once per record. */
     public Batch record() {
         if (open.isEmpty()) {
             home.wake();
@@ -133,7 +133,7 @@ public final class Journal {
         return open;
     }
 
-    /** Does something once all that was written so far is safe: now, if it is. */
+    /** Runs the action once everything written so far is committed, which may be at once. */
     public void afterCommit(Action action) {
         if (failure != null) {
             action.failed();
@@ -149,12 +149,12 @@ public final class Journal {
         return written;
     }
 
-    /** Position up to which all is safe. */
+    /** The position of the latest committed record. */
     public long committed() {
         return committed;
     }
 
-    /** Does something once all that was written so far is in the store's hands. */
+    /** Runs the action once everything written so far is submitted to the store. */
     public void afterHanding(Runnable action) {
         if (open.isEmpty()) {
             action.run();
@@ -163,14 +163,14 @@ public final class Journal {
         }
     }
 
-    /** At the end of a turn: hands over what was written, unless much is under way. */
+    /** Submits the open batch at the end of a turn, unless too many are uncommitted. */
     public void endTurn() {
         if (flights < MAXIMUM_FLIGHTS) {
             flush();
         }
     }
 
-    /** Hands over what was written. */
+    /** Submits the open batch. */
     public void flush() {
         if (open.isEmpty()) {
             return;

@@ -1,15 +1,16 @@
 package io.rotamq.core.durable;
 
 /**
- * What keeps a message for one who is owed it: the record that refers to it, a delivery of a
- * session or an entry of a group's backlog. Exactly one place has it and ends it.
+ * One counted reference to a stored message, and the key of the record that holds it: a session's
+ * {@link DeliveryRecord} or a group's {@link BacklogRecord}. It has exactly one owner at a time,
+ * which must pass it on or delete it.
  *
- * @param session that is owed it; 0 for a group
- * @param sequence of the delivery in that session
- * @param group that it came through, as {@code $share/...}; empty for none
+ * @param session the session's id; 0 for a group's backlog
+ * @param sequence the delivery's sequence number in that session
+ * @param group as {@code $share/...}; empty for a plain subscription
  */
 public record Keep(Stored stored, long session, long sequence, String group) {
-    /** In the backlog of a group. */
+    /** A reference from a group's backlog. */
     public static Keep backlog(Stored stored, String group) {
         return new Keep(stored, 0, 0, group);
     }
@@ -18,12 +19,12 @@ public record Keep(Stored stored, long session, long sequence, String group) {
         return session == 0;
     }
 
-    /** What keeps the same message when it is back in its group. */
+    /** This reference after the message has returned to its group's backlog. */
     public Keep inBacklog() {
         return isBacklog() ? this : backlog(stored, group);
     }
 
-    /** The record that says so. */
+    /** The backlog record for this reference. */
     public BacklogRecord owedToGroup(boolean begun) {
         return new BacklogRecord(group, stored.id(), begun);
     }

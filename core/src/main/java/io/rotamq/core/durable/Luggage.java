@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session on its way to another node: the records that a store would hold of it. Its numbers mean
- * something among these records alone; the node that takes it in gives its own.
+ * A migrating session, as the records that a store would hold for it. Its ids are valid only within
+ * the snapshot; the receiving node assigns its own.
  *
- * @param deliveries what the client is owed: what is in flight, then what waits, in order
- * @param past what it must not get again
+ * @param deliveries in order: those in flight, then the queued ones
+ * @param past the messages that the session must not receive again
  * @param messages those that the deliveries refer to, in order of arrival
  */
 public record Luggage(
@@ -28,45 +28,46 @@ public record Luggage(
         List<MessageRecord> messages,
         List<DeliveryRecord> deliveries,
         Past past) {
-    /** The number of the session among its own records. */
+    /** The session's id within a snapshot. */
     public static final long SESSION = 1;
 
-    /** Rough bytes of a record, a payload aside. */
+    /** Estimated bytes per record, without a payload. */
     private static final long RECORD = 64;
 
     private static final String SEEN = "seen";
     private static final String HORIZON = "horizon";
 
-    /** An item of its own: older nodes skip it, but would reject a newer session record. */
+    /** A separate item: older nodes skip it, but would reject a newer session record. */
     private static final String USER = "user";
 
-    /** How many items there are besides this one. */
+    /** The item that holds the number of other items. */
     private static final String COUNT = "count";
 
     /**
-     * Identities of messages for plain subscriptions that may come on another way too.
+     * The identities of plain messages that may also reach the session by another route.
      *
-     * @param seen single ones that the session has had
-     * @param horizon of each series the latest that the nodes have had where the session was
+     * @param seen individual messages that the session has received
+     * @param horizon for each series of identities, the latest that the session's previous nodes
+     *     have seen
      */
     public record Past(List<Long> seen, List<Long> horizon) {
         public static final Past NONE = new Past(List.of(), List.of());
     }
 
-    /** Whether it is only messages, for a session that the receiver has. */
+    /** Whether it holds only forwarded messages, for a session that the receiver already has. */
     public boolean isRest() {
         return session.expiry() == 0;
     }
 
     /** One record: the label of its kind, its key and its value. */
     public record Item(String kind, byte[] key, byte[] value) {
-        /** Rough size in bytes. */
+        /** Estimated size in bytes. */
         public int size() {
             return kind.length() + key.length + value.length;
         }
     }
 
-    /** Rough size in bytes; never 0. */
+    /** Estimated size in bytes; never 0. */
     public long size() {
         return RECORD * (1 + subscriptions.size() + deliveries.size())
                 + messages.stream()
@@ -74,7 +75,7 @@ public record Luggage(
                         .sum();
     }
 
-    /** The records, as they are sent. */
+    /** Encodes the records for sending. */
     public List<Item> items() {
         Batch batch = new Batch();
         session.withUsername(null).put(batch);
@@ -140,9 +141,9 @@ public record Luggage(
     }
 
     /**
-     * Reads what another node sent. Kinds that this version does not know are passed over.
+     * Decodes another node's items, skipping kinds that this version does not know.
      *
-     * @throws StoreException if a record is damaged or missing, or there is no session among them
+     * @throws StoreException if a record is damaged or missing, or there is not exactly one session
      */
     public static Luggage of(List<Item> items) {
         List<SessionRecord> sessions = new ArrayList<>();
@@ -158,7 +159,7 @@ public record Luggage(
         long expected = -1;
         String username = null;
         for (Item item : items) {
-            // What was sent again because nobody answered is there twice.
+            // An item that was resent after a timeout arrives twice.
             if (!seen.add(item.kind() + new String(item.key(), StandardCharsets.ISO_8859_1))) {
                 continue;
             }
@@ -197,7 +198,7 @@ public record Luggage(
                 luggage.past);
     }
 
-    /** The same; null if a record is damaged. */
+    /** Like {@link #of}, but returns null instead of throwing. */
     public static @Nullable Luggage read(List<Item> items) {
         try {
             return of(items);

@@ -4,13 +4,13 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 
 /**
- * A message that sessions or groups refer to by its number. It is written after those references
- * were handed over: that it is there says that the publish as a whole is.
+ * A stored message, which sessions and groups refer to by id. It is written after all their
+ * references were submitted, so its presence proves that the whole publish is stored.
  *
- * @param identity in a cluster; 0 on a node that is alone
+ * @param identity its cluster-wide identity; 0 on a standalone node
  */
 public record MessageRecord(long id, Content content, long identity) {
-    /** The version of those with an identity, which follows the content. */
+    /** The format version in which an identity follows the content. */
     private static final int IDENTIFIED = 3;
 
     public void put(Batch batch) {

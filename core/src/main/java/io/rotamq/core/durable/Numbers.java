@@ -3,15 +3,15 @@ package io.rotamq.core.durable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Numbers that nothing on this store had before: sessions, messages and subscription generations
- * share them. The upper bits count the starts of the broker. Shared by all shards.
+ * Generates ids that are never reused in one store, for sessions, messages and subscription
+ * generations alike. The upper bits count the broker's starts. Shared by all shards.
  */
 public final class Numbers {
     private static final int BITS = 40;
 
     private final AtomicLong last = new AtomicLong();
 
-    /** Numbers of the so many-th start, before any is given. */
+    /** Sets the count of starts; call before the first {@link #next}. */
     public void start(long starts) {
         last.set(starts << BITS);
     }

@@ -52,7 +52,7 @@ public final class Receipts {
         long lastArrival;
     }
 
-    /** The scope of a peer or a clean session. That of a persistent session is its number. */
+    /** The scope of a peer or a clean session. A persistent session's scope is its id. */
     public static long scope(String name) {
         long hash = 0;
         for (int i = 0; i < name.length(); i++) {
@@ -99,7 +99,7 @@ public final class Receipts {
     /**
      * Stores a receipt.
      *
-     * @param message number of the uncommitted message without which it is void; else 0
+     * @param message the id of an uncommitted message without which the receipt is void; else 0
      */
     public void put(Batch batch, long scope, long id, long message) {
         batch.put(Store.Kind.META).bytes(PREFIX).u64(current.number()).u64(scope).u64(id);

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads a key or a value as a {@link io.rotamq.core.port.Batch} wrote it. */
+/** Decodes a record's key or value, as written by a {@link io.rotamq.core.port.Batch}. */
 final class RecordReader {
-    /** Most messages have no properties: one for all that wait. */
+    /** Shared, since most messages have no properties. */
     private static final byte[] NOTHING = {};
 
     private final Kind kind;
@@ -24,7 +24,10 @@ final class RecordReader {
         return new RecordReader(kind, key);
     }
 
-    /** A value, which begins with the version of its format; those up to {@code known} are read. */
+    /**
+     * Starts reading a value, whose first byte is its format version. Versions above {@code known}
+     * are refused.
+     */
     static RecordReader value(Kind kind, byte[] value, int known) {
         RecordReader reader = new RecordReader(kind, value);
         int version = reader.u8();
@@ -42,7 +45,7 @@ final class RecordReader {
         return reader;
     }
 
-    /** The format of a value. */
+    /** The value's format version. */
     int version() {
         return version;
     }
@@ -101,14 +104,14 @@ final class RecordReader {
         return bytes.length == 0 ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** All up to the end. */
+    /** Reads all remaining bytes. */
     byte[] rest() {
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
         return bytes;
     }
 
-    /** All but so many bytes at the end, as text. */
+    /** Reads all but the last {@code end} bytes as text. */
     String textBefore(int end) {
         need(end);
         byte[] bytes = new byte[in.remaining() - end];
@@ -116,7 +119,7 @@ final class RecordReader {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Nothing may be left. */
+    /** Checks that no bytes remain. */
     void end() {
         if (in.hasRemaining()) {
             throw damaged();

@@ -8,11 +8,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retained messages that a new subscription is still to get. Which they are is not written down but
- * found again; only the topics whose messages were sent are, each with its delivery.
+ * The progress of a replay of retained messages to a new subscription. The messages are matched
+ * again after a restart, so only the topics already sent are stored, each together with its
+ * delivery.
  *
- * @param number of the replay, that no other has or had
- * @param passed null for the replay itself; else a topic of it
+ * @param number the replay's id, which is never reused
+ * @param passed a topic that was sent; null in the record of the replay itself
  */
 public record ReplayRecord(
         long session,
@@ -21,12 +22,12 @@ public record ReplayRecord(
         @Nullable SubscriptionFilter filter) {
     private static final int VERSION = 1;
 
-    /** A replay that has begun. */
+    /** The record of the replay itself. */
     public static ReplayRecord of(long session, long number, SubscriptionFilter filter) {
         return new ReplayRecord(session, number, null, filter);
     }
 
-    /** The message of the topic was sent, at QoS 1 or 2. */
+    /** The record of a topic whose message was sent at QoS 1 or 2. */
     public static ReplayRecord passed(long session, long number, TopicName topic) {
         return new ReplayRecord(session, number, topic, null);
     }
@@ -43,7 +44,7 @@ public record ReplayRecord(
         batch.end();
     }
 
-    /** The replay is over: nothing of it stays. */
+    /** Deletes all records of a replay. */
     public static void delete(Batch batch, long session, long number) {
         batch.deleteRange(Kind.REPLAY, key(session, number), key(session, number + 1));
     }

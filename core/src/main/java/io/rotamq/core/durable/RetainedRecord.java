@@ -7,26 +7,27 @@ import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained message of a topic, whole: topics keep theirs for long, and few share one.
+ * A topic's retained message. It embeds the content instead of referring to a {@link
+ * MessageRecord}, because retained messages live long and are rarely shared.
  *
- * @param content without payload if the topic has no message any more, which nodes of a cluster
- *     remember
- * @param mark which change it was; null on a node that is alone
+ * @param content has no payload in a tombstone, which only a cluster stores
+ * @param mark its replication version; null on a standalone node
  */
 public record RetainedRecord(Content content, @Nullable Mark mark) {
-    /** With a mark; the content is as before. */
+    /** The format version in which a replication version follows the content. */
     private static final int MARKED = 3;
 
     /**
-     * Which change of the topic it was.
+     * The replication version of a topic's latest change.
      *
-     * @param time of the change, and {@code node} that made it
-     * @param since when the topic lost its message, milliseconds of the wall clock
-     * @param missing whether there was a message, and no room for it
+     * @param time when the change was made
+     * @param node where the change was made
+     * @param since when the topic's message was removed, in milliseconds of the wall clock
+     * @param missing whether the topic has a message that this node had no room for
      */
     public record Mark(long time, String node, long since, boolean missing) {}
 
-    /** That a topic has no message. */
+    /** A tombstone: the topic has no message. */
     public static RetainedRecord vacant(TopicName topic, Mark mark) {
         Publish nothing =
                 new Publish(topic, new byte[0], 0, true, false, 0, -1, Publish.NO_PROPERTIES);

@@ -8,13 +8,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that outlives its connection.
+ * A persistent session.
  *
- * @param id given to this session alone, so that all that belongs to it lies together
- * @param expiry Session Expiry Interval in seconds
- * @param away since when its client is away, milliseconds of the wall clock; {@link #CONNECTED}
- * @param will to be published when the connection is lost or its delay is over
- * @param username of its latest CONNECT; empty for an anonymous client, null if not recorded
+ * @param id never reused; it prefixes the keys of all the session's records, so that they are
+ *     adjacent
+ * @param expiry the Session Expiry Interval in seconds
+ * @param away when the client disconnected, in milliseconds of the wall clock, or {@link
+ *     #CONNECTED}
+ * @param will to be published when the connection is lost or the will's delay has passed
+ * @param username from the latest CONNECT; empty for an anonymous client, null if not recorded
  */
 public record SessionRecord(
         long id,
@@ -28,18 +30,18 @@ public record SessionRecord(
 
     private static final int VERSION = 1;
 
-    /** The version of sessions that were sent to another node, which says how. */
+    /** The format version that adds the migration state. */
     private static final int SENT = 2;
 
-    /** The version that also records the user. */
+    /** The format version that adds the user name. */
     private static final int WITH_USER = 3;
 
-    /** Whether another node may have the session as well; written down before it is sent. */
+    /** Whether another node may have a copy of the session. Stored before a snapshot is sent. */
     public enum Custody {
         HERE,
-        /** Handed over by a node that stops: it is still here if the registry says so. */
+        /** Offered to another node at shutdown; the registry decides which copy is valid. */
         OFFERED,
-        /** Sent to its new owner: it never goes on here. */
+        /** Sent to its new owner; it never resumes here. */
         GIVEN
     }
 
@@ -54,33 +56,33 @@ public record SessionRecord(
         this(id, clientId, expiry, away, will, custody, null);
     }
 
-    /** A session that no other node was sent. */
+    /** A session that was not sent to another node. */
     public SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will) {
         this(id, clientId, expiry, away, will, Custody.HERE);
     }
 
     /**
-     * A will that is being published, apart from the session that it was of: written as a session
-     * that is over, which is what versions of the broker that do not know of it make of it.
+     * A will that is being published, detached from its session. It is stored as an expired
+     * session, which older versions handle correctly.
      *
-     * @param id given to it alone
+     * @param id a new id, not the session's
      */
     public static SessionRecord ofWill(long id, String clientId, long since, Will will) {
         return new SessionRecord(id, clientId, 0, since, will, Custody.HERE, will.username());
     }
 
-    /** The same, as one that no other node was sent. */
+    /** This session without its migration state. */
     public SessionRecord here() {
         return new SessionRecord(id, clientId, expiry, away, will, Custody.HERE, username);
     }
 
-    /** The same session, and its will, belonging to that user. */
+    /** This session, and its will, with another user name. */
     public SessionRecord withUsername(@Nullable String name) {
         Will owned = will == null ? null : will.withUsername(name);
         return new SessionRecord(id, clientId, expiry, away, owned, custody, name);
     }
 
-    /** Whether it is a will apart from its session; a session that is away has an expiry. */
+    /** Whether it is a detached will; a real offline session has a non-zero expiry. */
     public boolean isWill() {
         return expiry == 0 && away != CONNECTED;
     }
@@ -110,9 +112,9 @@ public record SessionRecord(
     }
 
     /**
-     * Removes the session with all that belongs to it, but for its deliveries.
+     * Deletes the session and all its records except the deliveries.
      *
-     * @param replays whether it may have such
+     * @param replays whether it may have {@link ReplayRecord}s
      */
     public static void delete(Batch batch, long id, boolean replays) {
         batch.delete(Kind.SESSION).u64(id).end();

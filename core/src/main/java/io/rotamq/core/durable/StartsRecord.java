@@ -5,7 +5,9 @@ import io.rotamq.core.port.Store.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** How often the broker has started on this store: numbers of different starts never collide. */
+/**
+ * The number of times that the broker has started on this store, which keeps ids from being reused.
+ */
 public record StartsRecord(long starts) {
     private static final int VERSION = 1;
     private static final byte[] KEY = "core/starts".getBytes(StandardCharsets.UTF_8);

@@ -5,15 +5,14 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's place in the store: its number, and how many sessions and groups refer to it. The
- * last who lets go deletes it. Shared by all shards: every field is one atomic word. There is one
- * for each message that waits, maybe millions, so it is one object and keeps nothing of the
- * publish.
+ * The id, reference count and commit state of a stored message. Whoever releases the last reference
+ * deletes the message. Shared by all shards, through atomic fields. There may be millions, so it is
+ * a single object that does not keep the publish alive.
  *
- * <p>When a publish is owed on several shards, each hands over its references, and then the
- * publisher's shard writes the message itself: so a crash leaves either the publish as a whole or
- * references to nothing, which recovery drops. What must not be told before, a QoS 2 PUBLISH, waits
- * until the message is confirmed.
+ * <p>When a publish has recipients on several shards, each shard submits its references first, and
+ * then the publisher's shard writes the message. A crash therefore leaves either the whole publish,
+ * or dangling references that recovery deletes. A QoS 2 PUBLISH is not sent before the message is
+ * confirmed.
  */
 public final class Stored {
     private static final AtomicIntegerFieldUpdater<Stored> REFERENCES =
@@ -31,17 +30,20 @@ public final class Stored {
     private volatile int open;
     private volatile long awaiting;
 
-    /** Gone once it was run: it holds on to the publish. Touched by the last to hand over alone. */
+    /**
+     * Cleared after use, since it refers to the publish. Only the last shard to submit touches it.
+     */
     private @Nullable Runnable handed;
 
     private volatile boolean written;
     private volatile boolean confirmed;
 
     /**
-     * A message whose publish hands over its references on several shards.
+     * A message whose references are written by several shards.
      *
-     * @param shards bit set of those who do so besides the publisher's own part
-     * @param handed run once by whoever is the last to have handed over
+     * @param shards bit set of the shards that write references, apart from the publisher's own
+     *     part
+     * @param handed run once, by the last of these shards to submit
      */
     public Stored(long id, long shards, Runnable handed) {
         this(id, shards, handed, 1 + Long.bitCount(shards));
@@ -54,12 +56,12 @@ public final class Stored {
         this.open = open;
     }
 
-    /** A message that is written down by the first who refers to it. */
+    /** A message that is written at once by the holder of its first reference. */
     public static Stored alone(long id) {
         return new Stored(id, 0, null, 0);
     }
 
-    /** A message that was found in the store; nobody refers to it yet. */
+    /** A message read from the store, without references so far. */
     public static Stored found(long id) {
         Stored stored = alone(id);
         stored.references = 0;
@@ -72,12 +74,15 @@ public final class Stored {
         return id;
     }
 
-    /** One who refers to it was found in the store. */
+    /** Counts a reference that recovery has read from the store. */
     public void restored() {
         REFERENCES.incrementAndGet(this);
     }
 
-    /** One more refers to it; false if the last has let go: then it has to be stored anew. */
+    /**
+     * Adds a reference; false if the last one was already released, so that the message must be
+     * stored again.
+     */
     public boolean retain() {
         for (int now = references; now > 0; now = references) {
             if (REFERENCES.compareAndSet(this, now, now + 1)) {
@@ -87,20 +92,20 @@ public final class Stored {
         return false;
     }
 
-    /** One refers to it no more; true if it has to be deleted. */
+    /** Releases a reference; true if the caller must delete the message's record. */
     public boolean release() {
         return REFERENCES.decrementAndGet(this) == 0 && written;
     }
 
     /**
-     * Its publish lets go of it unless others refer to it. In one step: who comes later must store
-     * it anew, not refer to what is never written.
+     * Releases the publish's own reference if it is the only one. This is atomic, so that a later
+     * caller stores the message again instead of referring to one that is never written.
      */
     public boolean releaseIfAlone() {
         return REFERENCES.compareAndSet(this, 1, 0);
     }
 
-    /** Whether nobody found in the store refers to it. */
+    /** Whether it has no references. */
     public boolean isOrphan() {
         return references == 0;
     }
@@ -123,7 +128,7 @@ public final class Stored {
         return last;
     }
 
-    /** Another shard has handed over what it owes. */
+    /** Another shard has submitted its references. */
     public void handOver() {
         if (OPEN.decrementAndGet(this) > 0) {
             return;
@@ -135,7 +140,7 @@ public final class Stored {
         }
     }
 
-    /** It is safe; returns the shards that are to hear of it. */
+    /** Marks the message as committed; returns the bit set of the shards to notify. */
     public long confirm() {
         confirmed = true;
         return awaiting;
@@ -145,7 +150,9 @@ public final class Stored {
         return confirmed;
     }
 
-    /** A shard wants to hear when it is safe; false if it is. */
+    /**
+     * Registers a shard to be notified of the commit; false if the message is already committed.
+     */
     public boolean isAwaitedBy(int shard) {
         AWAITING.getAndUpdate(this, bits -> bits | 1L << shard);
         return !confirmed;

@@ -9,10 +9,10 @@ import java.util.List;
 /**
  * A subscription of a durable session.
  *
- * @param identifier 0 for none
+ * @param identifier the Subscription Identifier; 0 for none
  * @param generation of the latest SUBSCRIBE
- * @param since generation of the first one: orders the members of a group
- * @param keys globs of the routing keys that it takes; empty for every key
+ * @param since the generation of the first SUBSCRIBE, which orders the members of a group
+ * @param keys globs of the routing keys that it accepts; empty for all keys
  */
 public record SubscriptionRecord(
         long session,
@@ -24,7 +24,7 @@ public record SubscriptionRecord(
         List<String> keys) {
     private static final int VERSION = 1;
 
-    /** How messages are to be delivered. */
+    /** The subscription options that affect deliveries. */
     public record Options(int qos, boolean noLocal, boolean retainAsPublished) {}
 
     public void put(Batch batch) {

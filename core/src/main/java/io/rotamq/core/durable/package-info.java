@@ -1,7 +1,7 @@
 /**
- * What is written of durable state: one class for each kind of record, and the journal in which a
- * shard collects records and learns when they are safe. Records name things by numbers and texts
- * that mean the same on every node: no shard, no position in memory.
+ * The stored form of sessions, messages and backlogs: one class per kind of record, and the journal
+ * in which a shard batches its writes and learns of their commit. Records contain only ids and
+ * names that are valid on every node, never a shard index or a memory address.
  */
 @NullMarked
 package io.rotamq.core.durable;

@@ -33,7 +33,7 @@ public final class SessionEntry {
     private boolean superseded;
     private Snapshots snapshots = Snapshots.NONE;
 
-    /** Which snapshot another node may have of a frozen session. */
+    /** Which snapshot of a frozen session another node may have. */
     public enum Snapshots {
         NONE,
         LATEST,

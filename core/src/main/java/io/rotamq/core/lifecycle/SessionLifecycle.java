@@ -318,7 +318,7 @@ public final class SessionLifecycle {
         end(entry);
     }
 
-    /** A delayed will is published now. */
+    /** Ends the session; a delayed will is published now. */
     private void end(SessionEntry entry) {
         Session session = entry.session();
         if (session.hasEnded()) {

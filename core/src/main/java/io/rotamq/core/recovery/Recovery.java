@@ -50,7 +50,7 @@ public final class Recovery {
         this.shards = shards;
     }
 
-    /** The parts of one shard that recovery fills. */
+    /** The parts of one shard that recovery restores into. */
     public record Target(EventLoop loop, SessionLifecycle sessions, MessageSequence sequence) {}
 
     public void run(Store.Progress progress) {
@@ -94,7 +94,7 @@ public final class Recovery {
         backlogs.fill();
     }
 
-    /** Record numbers include the count of starts, so that none is reused. */
+    /** Ids include the count of starts, so that none is reused. */
     private void countStart() {
         long[] starts = new long[1];
         store.forEach(
@@ -110,7 +110,7 @@ public final class Recovery {
         routes.startGenerations(numbers.next());
     }
 
-    /** A failure shows with the next commit. */
+    /** Ignores the outcome of the repairs; a failure shows with the next commit. */
     private enum Unawaited implements Store.Commit {
         INSTANCE;
 

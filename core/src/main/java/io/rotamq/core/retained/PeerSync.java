@@ -34,7 +34,7 @@ final class PeerSync {
     private final Link link;
     private final RetainedStore topics;
 
-    /** Topics whose last change it is to be sent. */
+    /** Topics whose latest change is still to be sent to the peer. */
     private final Set<String> unsent = new LinkedHashSet<>();
 
     /** Topics whose newer version is to be advertised. */
@@ -125,7 +125,10 @@ final class PeerSync {
         }
     }
 
-    /** Whether it will send that version or a newer one, so that nobody else need do it. */
+    /**
+     * Whether the peer is about to send that version or a newer one, so that no other need be
+     * asked.
+     */
     boolean willSend(Known known) {
         Version coming = awaited.get(known.topic());
         return up && coming != null && coming.compareTo(known.version()) >= 0;
@@ -139,7 +142,7 @@ final class PeerSync {
         return awaited.keySet();
     }
 
-    /** Something came from it; true if it had been asked. Any shard. */
+    /** A change has arrived from the peer; true if it had been requested. Any shard. */
     boolean arrived(String topic, Version version) {
         Version expected = awaited.get(topic);
         return expected != null

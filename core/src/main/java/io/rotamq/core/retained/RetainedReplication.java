@@ -81,7 +81,8 @@ public final class RetainedReplication {
         List<PeerSync> others = others(peer);
         List<Known> wanted = new ArrayList<>();
         for (Known known : digest.topics()) {
-            // A repeated offer means that the request was lost, and so may those to others be.
+            // A repeated advert means that the request was lost, as those to other peers may have
+            // been.
             boolean again = sync(peer).awaited().contains(known.topic());
             if (store.wants(known.topic(), known.version())
                     && (again || others.stream().noneMatch(other -> other.willSend(known)))) {

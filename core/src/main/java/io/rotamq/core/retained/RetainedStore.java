@@ -40,10 +40,10 @@ public final class RetainedStore {
     }
 
     /**
-     * How a topic is from now on.
+     * A topic's new state.
      *
-     * @param message null for none
-     * @param stamp null if nothing is remembered of its changes
+     * @param message null if it has none
+     * @param stamp its replication version; null if none is kept
      */
     private record Change(TopicName topic, @Nullable Message message, @Nullable Stamp stamp) {
         void write(Archive archive) {
@@ -85,7 +85,7 @@ public final class RetainedStore {
         replay(change);
     }
 
-    /** All that changes what is retained, live and at recovery. */
+    /** The only method that alters retained messages, both live and at recovery. */
     private void replay(Change change) {
         Message message = change.message();
         Message before =
@@ -99,10 +99,7 @@ public final class RetainedStore {
         }
     }
 
-    /**
-     * Keeps the message as the last one of its topic, on this node alone; false if there is no room
-     * for it.
-     */
+    /** Retains the message without replicating it; false if there is no room for it. */
     synchronized boolean put(Message message, @Nullable Archive archive) {
         Decision decision = decide(message, null, archive);
         execute(decision.change(), archive);
@@ -117,16 +114,19 @@ public final class RetainedStore {
         }
     }
 
-    /** What became of a change. */
+    /** The outcome of a change. */
     enum Outcome {
         APPLIED,
-        /** It, or a newer one, was known. */
+        /** The same or a newer version was already known. */
         STALE,
-        /** There is no room for it: the topic has none, rather than an old one. */
+        /**
+         * There is no room for it. The topic is left without a message rather than with an outdated
+         * one.
+         */
         FULL
     }
 
-    /** For a change that is made on this node, which is one of several. */
+    /** The version for a change made at this node of a cluster. */
     Version nextVersion() {
         return versions().next();
     }
@@ -135,7 +135,7 @@ public final class RetainedStore {
         return Objects.requireNonNull(versions);
     }
 
-    /** A change that was made here or on another node: the newest wins, in whatever order. */
+    /** Applies a change from any node. The newest version wins, whatever the order of arrival. */
     synchronized Outcome apply(Message message, Version version, @Nullable Archive archive) {
         String topic = message.topic().toString();
         boolean removes = message.publish().payload().length == 0;
@@ -235,7 +235,7 @@ public final class RetainedStore {
         return messages.replay(filter);
     }
 
-    /** Forgets some of those that expired. */
+    /** Removes expired messages, examining at most {@code maxSteps} entries. */
     synchronized void purge(int maxSteps, long now, @Nullable Archive archive) {
         messages.purge(
                 maxSteps,

@@ -30,7 +30,7 @@ public final class RetainedVersions {
     private final NavigableSet<Stamp> vacant =
             new TreeSet<>(Comparator.comparingLong(Stamp::since).thenComparing(Stamp::topic));
 
-    /** The greatest time of a version that was made or seen. */
+    /** The highest timestamp of any version created or seen here. */
     private final AtomicLong latest = new AtomicLong();
 
     public RetainedVersions(String self, Clock clock) {
@@ -38,17 +38,19 @@ public final class RetainedVersions {
         this.clock = clock;
     }
 
-    /** What there is of a topic. */
+    /** Whether a topic has a message. */
     enum State {
         HELD,
         /** The message was removed, or has expired. */
         REMOVED,
-        /** There is one, for which there was no room here. */
+        /** It has a message that this node had no room for. */
         MISSING
     }
 
     /**
-     * @param since when it lost its message, milliseconds of the wall clock; 0 if it has one
+     * A topic's latest version.
+     *
+     * @param since when its message was removed, in milliseconds of the wall clock; 0 if it has one
      */
     record Stamp(String topic, Version version, State state, long since) {}
 
@@ -56,13 +58,13 @@ public final class RetainedVersions {
         return clock;
     }
 
-    /** For a change that is made here: newer than all that was seen. */
+    /** A version for a local change, newer than any seen so far. */
     Version next() {
         long wall = clock.wallMillis();
         return new Version(latest.updateAndGet(last -> Math.max(last + 1, wall)), self);
     }
 
-    /** Of a message that was stored while the node had no others. */
+    /** The version of a message that was stored while the node was standalone. */
     Version ofOld(long arrived) {
         return new Version(Math.max(0, arrived), self);
     }
@@ -72,9 +74,9 @@ public final class RetainedVersions {
     }
 
     /**
-     * Whether a change is newer than what is known.
+     * Whether a change is newer than the known version.
      *
-     * @param fills whether it would bring a message that is missing
+     * @param fills whether it carries a message; then an equal version replaces a missing one
      */
     boolean isNewer(String topic, Version version, boolean fills) {
         Stamp known = stamps.get(topic);
@@ -85,12 +87,12 @@ public final class RetainedVersions {
         return order > 0 || (order == 0 && fills && known.state() == State.MISSING);
     }
 
-    /** Says that a topic has or has no message from now on. */
+    /** Creates the entry for a topic's new state. */
     Stamp stamp(String topic, Version version, State state) {
         return new Stamp(topic, version, state, state == State.HELD ? 0 : clock.wallMillis());
     }
 
-    /** What is known of a topic; null forgets it. */
+    /** Sets a topic's entry; null removes it. */
     void set(String topic, @Nullable Stamp stamp) {
         if (stamp != null) {
             latest.accumulateAndGet(stamp.version().time(), Math::max);
@@ -116,7 +118,7 @@ public final class RetainedVersions {
         return evictable;
     }
 
-    /** Whether it was forgotten before its time. */
+    /** Whether the tombstone's lifetime has not yet passed. */
     boolean isEarly(Stamp forgotten) {
         return forgotten.since() >= clock.wallMillis() - REMEMBERED_FOR;
     }

@@ -10,29 +10,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a {@link SessionState}: which records say it, and what it does. It holds what was
- * decided (member, packet identifier, place), so its replay refuses nothing, reads no clock and
- * runs no strategy.
+ * One state transition of a {@link SessionState}: the records to write for it, and its effect in
+ * memory. It carries every decision already made (member, packet identifier, sequence number), so
+ * replaying it cannot fail, reads no clock and runs no strategy.
  *
- * <p>The store is a log that is compacted by key: a change that ends something deletes the record
- * of the change that began it, and recovery replays those that are left.
+ * <p>The store behaves like a compacted log: a change that ends something deletes the record of the
+ * change that began it, and recovery replays the records that remain.
  */
 sealed interface Change {
     void write(Diary diary);
 
     void replay(SessionState state);
 
-    /** What becomes of a delivery that leaves its session. */
+    /** What happens to a delivery that is removed from its session. */
     enum Fate {
-        /** Acknowledged, dropped, or with another node. */
+        /** Acknowledged, dropped or migrated to another node: its store reference is released. */
         OVER,
-        /** Its group is owed it again. */
+        /** Returned to its group: its store reference moves to the group's backlog. */
         RETURNED,
-        /** Another member has it, and rests on its record here until it has one of its own. */
+        /**
+         * Taken by another member, which relies on this session's record until it has written its
+         * own.
+         */
         TAKEN
     }
 
-    /** How the session is: expiry, will, whether its client is there. */
+    /** The session's expiry, will or connection status has changed. */
     record Described(SessionRecord record) implements Change {
         @Override
         public void write(Diary diary) {
@@ -45,7 +48,7 @@ sealed interface Change {
         }
     }
 
-    /** A subscription is made or replaced. */
+    /** A subscription is added or replaced. */
     record Joined(SubscriptionRecord record) implements Change {
         @Override
         public void write(Diary diary) {
@@ -58,7 +61,7 @@ sealed interface Change {
         }
     }
 
-    /** A subscription ends. */
+    /** A subscription is removed. */
     record Left(SubscriptionFilter filter) implements Change {
         @Override
         public void write(Diary diary) {
@@ -71,7 +74,7 @@ sealed interface Change {
         }
     }
 
-    /** A QoS 2 publish of the client is the broker's, or is not any more. */
+    /** An inbound QoS 2 packet identifier starts ({@code owned}) or stops awaiting its PUBREL. */
     record Owned(int packetId, boolean owned) implements Change {
         @Override
         public void write(Diary diary) {
@@ -85,9 +88,9 @@ sealed interface Change {
     }
 
     /**
-     * A delivery waits for its client.
+     * A delivery is appended to the send queue.
      *
-     * @param before what has kept its message so far
+     * @param before the message's previous store reference, if any
      */
     record Queued(Waiting waiting, @Nullable Keep before) implements Change {
         @Override
@@ -102,7 +105,7 @@ sealed interface Change {
         }
     }
 
-    /** Deliveries wait no more; in the order of the queue. */
+    /** Deliveries are removed from the send queue; they are listed in queue order. */
     record Dequeued(List<Waiting> deliveries, Fate fate) implements Change {
         @Override
         public void write(Diary diary) {
@@ -116,10 +119,10 @@ sealed interface Change {
     }
 
     /**
-     * A PUBLISH may be sent.
+     * A delivery is now in flight, so its PUBLISH may be sent.
      *
-     * @param before what has kept its message so far
-     * @param waited whether it is the first of the queue
+     * @param before the message's previous store reference, if any
+     * @param waited whether it comes from the head of the send queue
      */
     record Sent(Outbound outbound, @Nullable Keep before, boolean waited) implements Change {
         @Override
@@ -134,8 +137,8 @@ sealed interface Change {
             }
             Outbound earlier = state.inflight.get(outbound.packetId);
             if (earlier != null) {
-                // Taken by another member, who did not get to write that down; the client knows the
-                // later delivery by this identifier.
+                // Another member took the earlier delivery but crashed before recording that. The
+                // client knows the later delivery by this packet identifier.
                 state.inflight.remove(earlier);
                 state.queue.add(earlier.unsent());
             }
@@ -144,7 +147,7 @@ sealed interface Change {
         }
     }
 
-    /** PUBREC: the client has the message. */
+    /** PUBREC was received: the client has the message. */
     record Received(Outbound outbound) implements Change {
         @Override
         public void write(Diary diary) {
@@ -157,7 +160,7 @@ sealed interface Change {
         }
     }
 
-    /** A delivery is in flight no more. */
+    /** A delivery is no longer in flight. */
     record Finished(Outbound outbound, Fate fate) implements Change {
         @Override
         public void write(Diary diary) {
@@ -174,8 +177,8 @@ sealed interface Change {
     }
 
     /**
-     * Retained messages for a subscription take longer than one turn: they are to go on after a
-     * crash.
+     * A replay of retained messages did not finish at once, and is recorded so that it resumes
+     * after a crash.
      */
     record RetainedOwed(RetainedReplay messages, long number) implements Change {
         @Override
@@ -190,7 +193,7 @@ sealed interface Change {
         }
     }
 
-    /** One of them has become a delivery. */
+    /** A replay has turned the retained message of a topic into a delivery. */
     record RetainedSent(RetainedReplay messages, TopicName topic) implements Change {
         @Override
         public void write(Diary diary) {
@@ -203,7 +206,7 @@ sealed interface Change {
         }
     }
 
-    /** All were sent, or are not wanted any more. */
+    /** A replay of retained messages has finished or was cancelled. */
     record RetainedOver(RetainedReplay messages) implements Change {
         @Override
         public void write(Diary diary) {
@@ -217,8 +220,8 @@ sealed interface Change {
     }
 
     /**
-     * The session ends; before anything that it is owed goes, for a crash must not leave a session
-     * without its messages.
+     * The session ends. Written before its deliveries are deleted, because a crash must not leave a
+     * session without its messages.
      */
     record Ended() implements Change {
         @Override
@@ -232,7 +235,9 @@ sealed interface Change {
         }
     }
 
-    /** After its end, when groups have what is theirs: nothing of it stays. */
+    /**
+     * Deletes the remaining records of an ended session, after its groups have their messages back.
+     */
     record Erased() implements Change {
         @Override
         public void write(Diary diary) {

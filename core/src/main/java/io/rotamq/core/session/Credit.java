@@ -3,9 +3,10 @@ package io.rotamq.core.session;
 import io.rotamq.core.strategy.Window;
 
 /**
- * The deliveries that the client of the present connection allows: those that groups on any shard
- * may claim, in the {@link Window}, and those that are spare – neither there nor in use, because
- * something of this session waits for them. Owned by the session's shard.
+ * The send quota of the current connection: how many more QoS 1 and 2 deliveries the client's
+ * Receive Maximum allows. A free credit is either in the {@link Window}, where groups on any shard
+ * can claim it, or spare: held back for this session's own resends and queued messages. Owned by
+ * the session's shard.
  */
 final class Credit {
     private final Session session;
@@ -21,23 +22,24 @@ final class Credit {
         return window;
     }
 
-    /** A connection begins: all is spare until the window opens. */
+    /** Starts a connection. All credit is spare until {@link #open}. */
     void begin(int credit) {
         allowed = credit;
         spare = credit;
     }
 
-    /** What the resumption of the session left over is there for groups. */
+    /** Opens the window with the credit that resuming the session did not use. */
     void open() {
         window.open(spare);
         spare = 0;
     }
 
     /**
-     * The connection is gone; groups are not to know before they have back what they get.
+     * The connection has closed. The window looks full rather than offline, so that groups do not
+     * choose a successor before they have their messages back.
      *
-     * @param used credits of deliveries in flight
-     * @return claims whose messages are still on their way to this session
+     * @param used credits of the deliveries in flight
+     * @return the number of claimed credits whose messages have not reached this session yet
      */
     int suspend(int used) {
         int unclaimed = window.suspend() + spare;
@@ -49,7 +51,7 @@ final class Credit {
         window.close();
     }
 
-    /** Takes a credit for something that waits in this session. */
+    /** Takes a credit for a message that is queued in this session; false if there is none. */
     boolean take() {
         return takeSpare() || window.claim() >= 0;
     }
@@ -62,12 +64,12 @@ final class Credit {
         return true;
     }
 
-    /** A credit came back, or was not needed, while something may wait for it here. */
+    /** Holds back a returned or unused credit, because a queued message may need it. */
     void addSpare() {
         spare++;
     }
 
-    /** A credit goes to the window. */
+    /** Returns a credit to the window, and notifies the groups if the window was full. */
     void release() {
         if (window.release()) {
             session.wantWork();

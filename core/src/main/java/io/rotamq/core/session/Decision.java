@@ -3,9 +3,9 @@ package io.rotamq.core.session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler makes of a command.
+ * The result of a command of {@link Handlers}.
  *
- * @param reply for whoever gave the command
- * @param change of the session, with the records that say it; null for none
+ * @param reply for the caller
+ * @param change to apply to the session; null for none
  */
 record Decision<R>(R reply, @Nullable Change change) {}

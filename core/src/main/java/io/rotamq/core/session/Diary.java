@@ -20,24 +20,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of a session's {@linkplain Change changes}. Of a session that is not durable
- * only what concerns the backlogs of durable groups. Owned by the session's shard.
+ * Writes the store records for a session's {@linkplain Change changes}. For a session that is not
+ * durable it only updates the backlog records of durable groups. Owned by the session's shard.
  */
 final class Diary {
     /** Null on a node without a store. */
     private final @Nullable Archive archive;
 
-    /** Of a durable session, which no other on this store has or had; else 0. */
+    /** The session's id in the store, which is never reused; 0 unless the session is durable. */
     private long id;
 
     private long lastSequence;
 
-    /** Of what was sent. */
+    /** The highest sequence number of a delivery that was sent. */
     private long lastSent;
 
     private boolean sparing;
 
-    /** Whether retained messages were ever written down as owed. */
+    /** Whether a replay of retained messages was ever recorded. */
     private boolean owedRetained;
 
     private boolean closed;
@@ -46,7 +46,7 @@ final class Diary {
         this.archive = archive;
     }
 
-    // ---- for handlers
+    // ---- used by commands
 
     boolean isDurable() {
         return id != 0;
@@ -56,15 +56,15 @@ final class Diary {
         return closed;
     }
 
-    /** One that nothing else on this store has or had; 0 without a store. */
+    /** Returns an id that was never used in this store; 0 without a store. */
     long nextNumber() {
         return archive == null ? 0 : archive.numbers().next();
     }
 
     /**
-     * What is to keep a delivery: the next place of a durable session, else the backlog of its
-     * group, if anything. It refers to the message, which is stored once for all, so the change
-     * that it is for has to be executed.
+     * Returns the store reference for a delivery: the next sequence number in a durable session,
+     * otherwise its group's backlog record, if it has one. This may retain the stored message, so
+     * the caller must execute the change that uses the reference.
      */
     @Nullable Keep place(Waiting next) {
         Keep before = next.keep();
@@ -78,19 +78,19 @@ final class Diary {
     }
 
     /**
-     * What stands in the store in the order of first sending is sent again in that order: one that
-     * something newer has passed by needs a place behind that.
+     * Whether a delivery can keep its sequence number when it is sent. Resends follow sequence
+     * order, so a delivery that was overtaken by a newer one needs a new number.
      */
     boolean isInTurn(@Nullable Keep keep) {
         return keep != null && keep.sequence() > lastSent;
     }
 
-    /** As records name it; empty for none. */
+    /** The member's group as records name it; empty for a non-shared subscription. */
     static String group(@Nullable Member member) {
         return member == null ? "" : member.group().toString();
     }
 
-    /** Under which a message is delivered. */
+    /** The stored form of a delivery's subscription options. */
     static DeliveryRecord.Terms terms(Grant grant, boolean replayed) {
         return new DeliveryRecord.Terms(
                 grant.qos(),
@@ -101,7 +101,7 @@ final class Diary {
                 grant.generations());
     }
 
-    // ---- records
+    // ---- writing records
 
     void session(SessionRecord record) {
         if (record.id() != 0 && !closed) {
@@ -138,8 +138,8 @@ final class Diary {
     }
 
     /**
-     * At QoS 1 nobody waits for the commit: after a crash before it the message is sent anew, under
-     * another identifier.
+     * A QoS 1 PUBLISH does not wait for this record's commit. After a crash before the commit, the
+     * message is sent as a new delivery with another packet identifier.
      */
     void sent(Outbound outbound, @Nullable Keep before) {
         Keep keep = outbound.keep;
@@ -194,7 +194,7 @@ final class Diary {
         if (fate == Fate.RETURNED) {
             archive().toBacklog(keep);
         } else if (closed && !sparing && !keep.isBacklog()) {
-            // Its record goes with all others.
+            // The range deletion in erase() removes its record.
             archive().release(keep.stored());
         } else {
             archive().drop(keep);
@@ -242,7 +242,7 @@ final class Diary {
         return archive().journal().record();
     }
 
-    // ---- what replay tells it
+    // ---- used by the replay of changes
 
     void open(long number) {
         id = number;
@@ -256,8 +256,8 @@ final class Diary {
     }
 
     /**
-     * Others rest on records of its deliveries, for a while that nobody tells the end of: when the
-     * session is over, those go one by one which it still has.
+     * Notes that other members rely on delivery records of this session for an unknown time. When
+     * the session ends, its remaining deliveries are then deleted one by one instead of as a range.
      */
     void spareDeliveries() {
         sparing = true;

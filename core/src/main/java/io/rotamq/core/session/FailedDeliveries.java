@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class FailedDeliveries {
     private static final EventType FAILING = EventType.warning("delivery_keeps_failing");
 
-    /** From so many lost connections on, a message is no longer taken for a bystander. */
+    /** A message that was unacknowledged on this many lost connections becomes a suspect. */
     private static final int REPEATED = 3;
 
     private final Session session;
@@ -30,7 +30,9 @@ final class FailedDeliveries {
     private final Inflight inflight;
     private final FailureCounts counts;
 
-    /** The oldest delivery with an acknowledgement timeout, and since when it is the oldest. */
+    /**
+     * The oldest delivery with an acknowledgement timeout, and the time when it became the oldest.
+     */
     private @Nullable Outbound timed;
 
     private long timedSince;
@@ -79,7 +81,9 @@ final class FailedDeliveries {
                 : member.group().settings().retry().ackTimeout();
     }
 
-    /** Counts the failed attempt, and takes its message from the session if it keeps failing. */
+    /**
+     * Counts the failed attempt, and withdraws its message from the session if it keeps failing.
+     */
     void connectionEnded(Leftovers leftovers) {
         FailureReason reason = timedOut ? FailureReason.ACK_TIMEOUT : FailureReason.DISCONNECTED;
         Outbound failed = timedOut ? timed : likeliestCause();
@@ -114,7 +118,10 @@ final class FailedDeliveries {
         }
     }
 
-    /** Whether a message claimed under that window epoch has to follow a withdrawn delivery. */
+    /**
+     * Whether a delivery was withdrawn under that window epoch, so that later ones must follow it
+     * back.
+     */
     boolean wasWithdrawn(long epoch) {
         return epoch == withdrawnEpoch;
     }

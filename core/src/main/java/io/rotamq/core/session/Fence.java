@@ -4,11 +4,11 @@ import io.rotamq.core.share.Group;
 import java.util.List;
 
 /**
- * Keeps groups from turning to a successor while messages that were chosen for a lost connection
- * are still on their way to its session, which gives them back. Owned by the session's shard.
+ * Pauses dispatch in order-preserving groups until a disconnected member has returned its messages,
+ * so that its successor does not receive newer ones first. Owned by the session's shard.
  */
 final class Fence {
-    /** Of one that waits for nothing that is under way. */
+    /** The epoch of a fence that waits for no claimed messages. */
     static final long NO_EPOCH = Long.MIN_VALUE;
 
     private final SessionPort port;
@@ -17,8 +17,11 @@ final class Fence {
     private int underWay;
 
     /**
-     * @param epoch of the window of the lost connection
-     * @param underWay claims under it whose messages have not arrived
+     * Pauses the groups until {@link #lift}.
+     *
+     * @param epoch the window epoch of the lost connection
+     * @param underWay the number of credits claimed under that epoch whose messages have not
+     *     reached the session
      */
     Fence(SessionPort port, List<Group> groups, long epoch, int underWay) {
         this.port = port;
@@ -28,7 +31,11 @@ final class Fence {
         groups.forEach(Group::awaitReturns);
     }
 
-    /** A claim has arrived, and what it was for has been given back; true if it was the last. */
+    /**
+     * A claimed message has reached the session and was returned. The last one lifts the fence.
+     *
+     * @return whether the fence was lifted
+     */
     boolean arrived(long claimed) {
         if (claimed != epoch || --underWay > 0) {
             return false;
@@ -37,7 +44,7 @@ final class Fence {
         return true;
     }
 
-    /** All is on its way back. */
+    /** Resumes the groups. Their owner shards see this after the returned messages. */
     void lift() {
         groups.forEach(port::returned);
     }

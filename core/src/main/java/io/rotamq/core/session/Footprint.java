@@ -6,23 +6,25 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one session takes of the memory that all sessions may have, its messages aside: its
- * identifier, its subscriptions, its will. Rough figures, charged before the memory is taken. Owned
- * by the session's shard; the budget is shared by all.
+ * Charges one session's client identifier, subscriptions and will to the memory budget for
+ * sessions; messages have their own budget. The sizes are estimates, and are charged before the
+ * memory is used. Owned by the session's shard; the budget is shared by all shards.
  */
 public final class Footprint {
-    /** Session, client and what the transport keeps for it. */
+    /** Bytes for the session, its connection and the transport's state. */
     private static final int BASE = 2_048;
 
-    /** A subscription lies in the indexes of the node and of the shard, and in the session. */
+    /**
+     * Bytes for a subscription's entries in the node's index, the shard's index and the session.
+     */
     private static final int SUBSCRIPTION = 256;
 
     private static final int COPIES = 4;
 
-    /** Filters up to so many bytes are bounded by the number of subscriptions. */
+    /** Filters up to this length are limited only by the number of subscriptions. */
     private static final int SHORT_FILTER = 256;
 
-    /** What the longer ones of one session may have together. */
+    /** The total length allowed for one session's longer filters. */
     private static final int LONG_FILTERS = 2 << 20;
 
     private final MemoryBudget budget;
@@ -35,31 +37,31 @@ public final class Footprint {
         this.bytes = bytes;
     }
 
-    /** Of a new session; null if there is no memory for one. */
+    /** Charges a new session; null if the budget has no room for it. */
     public static @Nullable Footprint of(String clientId, MemoryBudget budget) {
         long bytes = BASE + (long) COPIES * clientId.length();
         return budget.reserve(bytes) ? new Footprint(budget, bytes) : null;
     }
 
-    /** Of a session that was stored: it is there, whatever the budget says. */
+    /** Charges a recovered or migrated session, even beyond the budget. */
     public static Footprint restored(String clientId, MemoryBudget budget) {
         long bytes = BASE + (long) COPIES * clientId.length();
         budget.charge(bytes);
         return new Footprint(budget, bytes);
     }
 
-    /** Whether all sessions together have more than they may. */
+    /** Whether all sessions together exceed the budget. */
     boolean isBeyondBudget() {
         return budget.used() > budget.limit();
     }
 
-    /** A will that was stored. */
+    /** Charges a recovered will, even beyond the budget. */
     public void restore(Will stored) {
         will = size(stored);
         budget.charge(will);
     }
 
-    /** Another will takes the place of the last one, or none; false if it is too large. */
+    /** Replaces or removes the will; false if the budget has no room for the new one. */
     public boolean replaceWill(@Nullable Will next) {
         long size = next == null ? 0 : size(next);
         if (size > will && !budget.reserve(size - will)) {
@@ -72,7 +74,9 @@ public final class Footprint {
         return true;
     }
 
-    /** Whether there is room for a subscription that keeps so much besides its filter. */
+    /**
+     * Whether there is room for a subscription with this filter and {@code besides} further bytes.
+     */
     boolean affords(SubscriptionFilter filter, int besides) {
         return longFilters + longFilter(filter) <= LONG_FILTERS && affords(size(filter) + besides);
     }
@@ -93,7 +97,7 @@ public final class Footprint {
         budget.release(size);
     }
 
-    /** What a subscription keeps besides its filter. */
+    /** Charges what a subscription needs in addition to its topic filter. */
     void add(long size) {
         budget.charge(size);
         bytes += size;
@@ -114,7 +118,7 @@ public final class Footprint {
         return filter.filter().length() + (share == null ? 0 : share.length());
     }
 
-    /** The session is over; its will may still wait. */
+    /** Releases everything but the will, which may still be delayed after the session has ended. */
     void end() {
         budget.release(bytes);
         bytes = 0;

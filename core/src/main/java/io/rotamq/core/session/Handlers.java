@@ -15,14 +15,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of a session: each looks at the state, leaves it as it is, and says what is to be
- * replied and what is to change. Numbers and references to stored messages are taken on the way, so
- * what is decided has to be executed. On the session's shard.
+ * The commands of a session's state machine. Each reads the state without changing it, and returns
+ * the reply and the {@link Change} to apply. A command may allocate ids and retain stored messages,
+ * so the caller must execute the change. Runs on the session's shard.
  */
 final class Handlers {
     private Handlers() {}
 
-    /** A session that is given an expiry on a node with a store becomes durable. */
+    /**
+     * Updates the session record. On a node with a store, a non-zero expiry makes the session
+     * durable.
+     */
     static Change describe(
             SessionState state, long expiry, long away, @Nullable Will will, Custody custody) {
         SessionRecord before = state.record();
@@ -50,7 +53,7 @@ final class Handlers {
     }
 
     /**
-     * UNSUBSCRIBE from one filter; replies with the subscription that ends. Null if there is none.
+     * UNSUBSCRIBE from one filter. Replies with the removed subscription; null if there is none.
      */
     static @Nullable Decision<Subscription> unsubscribe(
             SessionState state, SubscriptionFilter filter) {
@@ -58,22 +61,22 @@ final class Handlers {
         return subscription == null ? null : new Decision<>(subscription, new Change.Left(filter));
     }
 
-    /** PUBREL; replies whether there is such a message. */
+    /** PUBREL. Replies whether the packet identifier was known. */
     static Decision<Boolean> pubrel(SessionState state, int packetId) {
         boolean known = state.inbound.get(packetId);
         return new Decision<>(known, known ? new Change.Owned(packetId, false) : null);
     }
 
-    /** A delivery is to wait. */
+    /** Appends a delivery to the send queue. */
     static Change queue(SessionState state, Waiting next) {
         return new Change.Queued(next.keptBy(state.diary.place(next)), next.keep());
     }
 
     /**
-     * A delivery is to be sent, be it the first of the queue. Like the changes of acknowledgements
-     * it carries its reply, the exchange: one object less for each message.
+     * Puts a new delivery, or the head of the queue, in flight. Like the acknowledgement commands
+     * it returns the bare change, which saves one object per message.
      *
-     * @param replayed whether it is a retained message that a new subscription gets
+     * @param replayed whether it is a retained message for a new subscription
      */
     static Change.Sent send(SessionState state, Waiting next, int packetId, boolean replayed) {
         boolean waited = state.queue.isFirst(next);
@@ -83,7 +86,9 @@ final class Handlers {
         return new Change.Sent(outbound, before, waited);
     }
 
-    /** Like the next two, null if there is no such exchange. */
+    /**
+     * Like {@link #pubrec} and {@link #pubcomp}, returns null if no delivery awaits this packet.
+     */
     static Change.@Nullable Finished puback(SessionState state, int packetId) {
         Outbound outbound = state.inflight.get(packetId);
         return finish(outbound != null && outbound.qos == 1 ? outbound : null);
@@ -111,7 +116,7 @@ final class Handlers {
         return outbound == null ? null : new Change.Finished(outbound, Fate.OVER);
     }
 
-    /** Some of what waits is to leave the queue; replies with it, in order. */
+    /** Removes the matching deliveries from the send queue, and replies with them in order. */
     static Decision<List<Waiting>> dequeue(
             SessionState state, Predicate<Waiting> which, Fate fate) {
         List<Waiting> leaving = state.queue.select(which);

@@ -4,10 +4,10 @@ import io.rotamq.core.port.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished deliveries of one session: by packet identifier, and in the order in which they
- * were first sent. Identifiers are handed out in a cycle, so that one which was freed is used again
- * as late as possible. An open-addressing table keyed by the identifier's low bits: with a cycle
- * the identifiers in use are neighbours, so that probes are short.
+ * One session's in-flight deliveries, indexed by packet identifier and linked in the order in which
+ * they were first sent. Identifiers are assigned cyclically, so a freed one is reused as late as
+ * possible. The table uses open addressing on the identifier's low bits; identifiers in use are
+ * mostly consecutive, which keeps probes short.
  */
 final class Inflight {
     static final int MAXIMUM_ID = 65_535;
@@ -15,8 +15,8 @@ final class Inflight {
     private static final int SMALLEST_TABLE = 16;
 
     /**
-     * From so many bytes on a message is charged to the memory budget. The number of small ones is
-     * bounded, and touching a word that all shards share for each of them would cost more.
+     * Messages of at least this size are charged to the memory budget. The number of smaller ones
+     * is bounded, and updating a counter shared by all shards for each of them would cost too much.
      */
     private static final int CHARGED_SIZE = 1_024;
 
@@ -27,7 +27,7 @@ final class Inflight {
     private long bytes;
     private int lastId;
 
-    /** The farthest that an entry was placed from its home slot since the table was empty. */
+    /** The longest distance of an entry from its home slot since the table was last empty. */
     private int longestProbe;
 
     private @Nullable Outbound first;
@@ -41,7 +41,7 @@ final class Inflight {
         return size;
     }
 
-    /** Bytes of the large messages among them. */
+    /** The total size of the messages that are large enough to be charged. */
     long bytes() {
         return bytes;
     }
@@ -111,7 +111,7 @@ final class Inflight {
         }
     }
 
-    /** Frees a large table if it is empty; true if one is left. */
+    /** Frees a large table if it is empty; true if a large table remains. */
     boolean trim() {
         if (size == 0 && table.length > SMALLEST_TABLE) {
             table = new Outbound[0];
@@ -157,7 +157,7 @@ final class Inflight {
         longestProbe = Math.max(longestProbe, (i - outbound.packetId) & mask);
     }
 
-    /** Removes by shifting back those behind it, so that no tombstones are left. */
+    /** Removes an entry and shifts later ones back, so that no tombstones are needed. */
     private void unplace(Outbound outbound) {
         int mask = table.length - 1;
         int hole = outbound.packetId & mask;

@@ -28,8 +28,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of deliveries that their session does not finish: when its connection breaks, when
- * it leaves a group, when it ends. Owned by the session's shard.
+ * Disposes of the deliveries that a session will not complete here, because it disconnects, leaves
+ * a group, loses a permission, migrates or ends. They are returned to their groups where QoS
+ * allows, and otherwise counted as dropped. Owned by the session's shard.
  */
 final class Leftovers {
     private final Session session;
@@ -38,7 +39,9 @@ final class Leftovers {
     private final Inflight inflight;
     private final SendQueue queue;
 
-    /** What waited when another node was sent all; null unless that node may have it. */
+    /**
+     * The queued deliveries in the latest migration snapshot; null unless another node may have it.
+     */
     private @Nullable Set<Waiting> packed;
 
     Leftovers(Session session, SessionPort port, SessionState state) {
@@ -49,7 +52,10 @@ final class Leftovers {
         this.queue = state.queue;
     }
 
-    /** After the connection broke: unacknowledged QoS 1 of groups may go to other members. */
+    /**
+     * After a disconnection, offers unacknowledged QoS 1 deliveries to the other members of their
+     * groups.
+     */
     void offerToGroups() {
         Returns returns = new Returns(port);
         for (Outbound o = inflight.first(); o != null; o = o.next) {
@@ -58,16 +64,16 @@ final class Leftovers {
                 offer(o, member, returns);
             }
         }
-        // What was kept until the rules changed and did not find credit since, or as long as the
-        // process had no time to give it back.
+        // These were queued under an earlier policy and have had no credit since, or the process
+        // stopped before it could return them.
         returnQueued(member -> member.hasLeft() || !member.keepsTurn(), returns);
         returns.send();
     }
 
     /**
-     * Returns a failing delivery to its group for good, so that a resumed session is not sent it
-     * again at once. Where order is promised the member's other messages go too: they would
-     * overtake it.
+     * Returns a failing delivery to its group for good, so that a resumed session does not get it
+     * again at once. If the group preserves order, the member's other messages are returned too,
+     * since they would overtake it.
      */
     void withdraw(Member member, Outbound failed, Failure failure) {
         boolean ordered = member.group().hasSuccession();
@@ -86,7 +92,10 @@ final class Leftovers {
         fence.lift();
     }
 
-    /** A key waits for its delivery, so that one whose member left does not stay with it. */
+    /**
+     * After the member has left, a delivery is offered only if it locks a key, which would stay
+     * blocked.
+     */
     private static boolean mayGoToOthers(Outbound outbound, Member member) {
         return member.hasLeft() ? outbound.hold != null : !member.keepsTurn();
     }
@@ -98,7 +107,9 @@ final class Leftovers {
         returns.add(member, new Pending(outbound.message, offer, outbound.hold, outbound.keep));
     }
 
-    /** What was kept for a member whose client is away goes to its group after all. */
+    /**
+     * Returns an offline member's deliveries after its group's policy has stopped queueing for it.
+     */
     void reconsider(Member member) {
         if (packed != null) {
             return;
@@ -128,14 +139,14 @@ final class Leftovers {
         return state.execute(Handlers.dequeue(state, which, fate));
     }
 
-    /** The member unsubscribed: what it was not sent goes back to the group. */
+    /** Returns the queued deliveries of a member that has unsubscribed. */
     void leave(Member member) {
         Returns returns = new Returns(port);
         returnQueued(other -> other == member, returns);
         returns.send();
     }
 
-    /** See {@link Session#revoke}. */
+    /** Removes the deliveries that the client may no longer receive; see {@link Session#revoke}. */
     void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         Predicate<Member> deniedMember =
                 m ->
@@ -183,18 +194,21 @@ final class Leftovers {
         }
     }
 
-    /** Another node is sent all that there is now. */
+    /** Notes that all current deliveries are in a snapshot for another node. */
     void packed() {
         packed = Collections.newSetFromMap(new IdentityHashMap<>());
         queue.forEach(packed::add);
     }
 
-    /** It did not take it, and the session goes on here. */
+    /** The other node did not accept the snapshot, and the session continues here. */
     void unpacked() {
         packed = null;
     }
 
-    /** That node may have an earlier snapshot, so queued plain messages are still to be sent. */
+    /**
+     * The other node may have an earlier snapshot, so queued plain messages must still be
+     * forwarded.
+     */
     void unpackPlain() {
         if (packed != null) {
             packed.removeIf(waiting -> waiting.member() == null);
@@ -211,7 +225,9 @@ final class Leftovers {
         return packed != null && packed.contains(waiting);
     }
 
-    /** That node has it: nothing of it is given back, and nothing is lost. */
+    /**
+     * The other node has the snapshot: removes its deliveries without returning or dropping them.
+     */
     void forgetPacked() {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
             state.execute(new Change.Finished(o, Fate.OVER));
@@ -222,8 +238,8 @@ final class Leftovers {
     }
 
     /**
-     * Nobody knows whether that node has it: QoS 1 of groups is left to go back to them, and may
-     * come twice; nobody gets the rest from here [MQTT-4.8.2-5].
+     * It is unknown whether the other node has the snapshot. QoS 1 messages of groups stay, to be
+     * returned, and may be duplicated. No other message is delivered from here [MQTT-4.8.2-5].
      */
     void doubtPacked() {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
@@ -250,27 +266,27 @@ final class Leftovers {
         packed = null;
     }
 
-    /** Plain messages that wait go to the node that owns the session now. */
+    /** Moves the queued plain messages into a snapshot for the session's new owner. */
     void surrender(SnapshotBuilder builder) {
         dequeue(w -> w.member() == null, Fate.OVER)
                 .forEach(each -> SessionTransfer.addQueued(builder, each));
     }
 
-    /** What groups gave it after it was packed goes back to them. */
+    /** Returns the messages that groups assigned to the session after its snapshot was taken. */
     void returnShares() {
         Returns returns = new Returns(port);
         returnQueued(_ -> true, returns);
         returns.send();
     }
 
-    /** A delivery goes on at another node. */
+    /** The delivery continues on another node, and keeps its key locked. */
     private void depart(@Nullable Hold hold) {
         if (hold != null) {
             port.depart(hold);
         }
     }
 
-    /** The session is over. */
+    /** The session has ended: returns what other members may deliver, and drops the rest. */
     void end() {
         Returns returns = new Returns(port);
         takeBackOffers();
@@ -288,8 +304,9 @@ final class Leftovers {
     }
 
     /**
-     * What was offered rests on the record of this session's delivery. If nobody has taken it yet
-     * it is given back anew; else whoever has taken it removes that record, once it has its own.
+     * An offered delivery relies on this session's record. If no member has taken it, the offer is
+     * cancelled and the message is returned normally. Otherwise the new holder deletes that record
+     * once it has written its own.
      */
     private void takeBackOffers() {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
@@ -302,14 +319,16 @@ final class Leftovers {
         }
     }
 
-    /** What goes back to its group is kept in the store by the group from now on. */
+    /**
+     * The backlog entry for a returned delivery, whose store reference now belongs to the group.
+     */
     private static Pending pending(Waiting waiting) {
         Keep keep = waiting.keep();
         return new Pending(
                 waiting.message(), null, waiting.hold(), keep == null ? null : keep.inBacklog());
     }
 
-    /** A message that reached a member which cannot have it. */
+    /** Returns a message that reached a member which can no longer take it. */
     void giveBack(Member member, Waiting waiting) {
         member.tally().countRedispatched();
         Archive archive = port.archive();
@@ -329,7 +348,7 @@ final class Leftovers {
         }
         state.execute(new Change.Finished(outbound, Fate.OVER));
         if (outbound.stage == Stage.PUBLISHED && member != null) {
-            // [MQTT-4.8.2-5]: it may have reached the client.
+            // It may have reached the client, so no other member may get it [MQTT-4.8.2-5].
             member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), outbound.message);
         } else if (outbound.stage == Stage.PUBLISHED) {
             port.meter()
@@ -349,8 +368,8 @@ final class Leftovers {
     }
 
     /**
-     * What a session gives back to its groups at one time: each group gets its messages in one
-     * piece, so that nothing newer is given out between two of them. Used by the session's shard.
+     * Collects the messages that a session returns at one time. Each group gets its messages in one
+     * batch, so that no newer message is dispatched between them.
      */
     private static final class Returns {
         private final SessionPort port;
@@ -361,7 +380,9 @@ final class Leftovers {
         }
 
         void add(Member member, Pending pending) {
-            if (pending.offer() == null) { // an offered one may yet be resumed by the member itself
+            if (pending.offer()
+                    == null) { // An offered delivery is counted when it is taken, since the member
+                // may still resume it.
                 member.tally().countRedispatched();
             }
             byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(pending);

@@ -7,14 +7,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The groups that a session is in, and what they have to hear. Owned by the session's shard. */
+/**
+ * Notifies a session's groups, and other nodes, when its connection or credit changes. Owned by the
+ * session's shard.
+ */
 final class Memberships {
     private final Session session;
     private final Collection<Subscription> subscriptions;
     private final SessionPort port;
     private final Routes routes;
 
-    /** Whether other nodes were told that it can take nothing, or less than it could. */
+    /**
+     * Whether other nodes were told of less credit than the session may have, and need an update.
+     */
     private boolean owesRoom;
 
     Memberships(
@@ -28,7 +33,7 @@ final class Memberships {
         this.routes = routes;
     }
 
-    /** The connection came or went. */
+    /** Updates the groups' rotations after the session has connected or disconnected. */
     void refresh() {
         forEach(
                 member -> {
@@ -37,7 +42,9 @@ final class Memberships {
                 });
     }
 
-    /** Tells the groups which hold messages that somebody came or went. */
+    /**
+     * Asks each group with a backlog to dispatch again, because its available members have changed.
+     */
     void ask() {
         forEach(
                 member -> {
@@ -47,7 +54,9 @@ final class Memberships {
                 });
     }
 
-    /** Tells the groups which hold messages, here and elsewhere, that this member can take some. */
+    /**
+     * Tells the groups with a backlog, on this node and others, that the member has credit again.
+     */
     void wantWork() {
         forEach(
                 member -> {
@@ -59,7 +68,7 @@ final class Memberships {
         tellRoom();
     }
 
-    /** Other nodes were told that it can take nothing: they hear when it can. */
+    /** Other nodes were told that the session has no credit, and must be told when it has. */
     void oweRoom() {
         owesRoom = true;
     }
@@ -71,7 +80,9 @@ final class Memberships {
         }
     }
 
-    /** The groups of which a successor must not get anything before it has what this one had. */
+    /**
+     * The groups that must get this session's messages back before they dispatch to a successor.
+     */
     List<Group> successions() {
         List<Group> groups = new ArrayList<>(0);
         forEach(

@@ -10,13 +10,16 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
-/** A delivery of QoS 1 or 2 that the client has not finished: one packet identifier in use. */
+/**
+ * A QoS 1 or 2 delivery that the client has not fully acknowledged. It occupies a packet
+ * identifier.
+ */
 final class Outbound {
-    /** Where the exchange stands. */
+    /** The progress of the acknowledgement flow. */
     enum Stage {
-        /** PUBLISH was sent, or is to be sent again on this connection. */
+        /** PUBLISH was sent, or is to be resent on this connection. */
         PUBLISHED,
-        /** PUBREC was received: only PUBREL is ever sent again [MQTT-4.3.3-6]. */
+        /** PUBREC was received, so only PUBREL is ever resent [MQTT-4.3.3-6]. */
         RELEASED
     }
 
@@ -25,16 +28,16 @@ final class Outbound {
     final byte qos;
     final int packetId;
 
-    /** Whether it is a retained message that a new subscription gets. */
+    /** Whether it is a retained message for a new subscription. */
     final boolean replayed;
 
-    /** The member of the group that the message came through; null for a plain subscription. */
+    /** The group member that it was dispatched to; null for a plain subscription. */
     final @Nullable Member member;
 
-    /** What the delivery holds until it is over: its routing key in a group; null for nothing. */
+    /** The lock on its routing key, held until the delivery ends; null if there is none. */
     final @Nullable Hold hold;
 
-    /** What keeps the message for a durable session; null for nothing. */
+    /** Its reference to the stored message; null if the delivery is not stored. */
     final @Nullable Keep keep;
 
     Stage stage = Stage.PUBLISHED;
@@ -45,16 +48,16 @@ final class Outbound {
     /** The low bits of the clock at the latest PUBLISH; a long would enlarge the object. */
     int sentAt;
 
-    /** Whether finishing it gives a credit back to the window of the present connection. */
+    /** Whether it uses a credit of the current connection, which is returned when it completes. */
     boolean credited = true;
 
-    /** Set while the client is away and the group may give the message to another member. */
+    /** Set while the client is offline and the group may give the message to another member. */
     @Nullable Offer offer;
 
-    /** Set if the message comes from the source of a group. */
+    /** Set if the message comes from a group's source, such as a stream. */
     @Nullable DeliveryListener listener;
 
-    /** Neighbours in the order of first sending; owned by {@link Inflight}. */
+    /** Links in the order of first sending; maintained by {@link Inflight}. */
     @Nullable Outbound previous;
 
     @Nullable Outbound next;

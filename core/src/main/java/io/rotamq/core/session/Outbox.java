@@ -29,10 +29,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session sends: deliveries in flight, those to be sent again on resume, those that wait,
- * and retained messages being replayed – in this order of precedence. A credit that comes back
- * serves what waits here before it returns to the {@link Window}, from which groups on any shard
- * claim. Owned by the session's shard.
+ * Decides what a session sends next: resends first, then queued messages, then retained messages
+ * for new subscriptions. A returned credit serves these before it goes back to the {@link Window},
+ * where groups on any shard can claim it. Owned by the session's shard.
  */
 final class Outbox {
     private final Session session;
@@ -51,7 +50,7 @@ final class Outbox {
     /** Whether the shard calls {@link #purge} periodically. */
     private boolean polled;
 
-    /** Of connections that are gone, while messages chosen for them are under way. */
+    /** The fences of closed connections whose claimed messages have not all arrived. */
     private final List<Fence> fences = new ArrayList<>(0);
 
     Outbox(Session session, SessionPort port, SessionState state, FailureCounts counts) {
@@ -89,9 +88,9 @@ final class Outbox {
     }
 
     /**
-     * The connection is gone, be it for another one to follow at once.
+     * The connection has closed; a takeover may attach another at once.
      *
-     * @param groups those that must not turn to others before they have everything back
+     * @param groups those that must get their messages back before they dispatch to a successor
      */
     void suspend(List<Group> groups) {
         if (wire.connection() == null) {
@@ -111,25 +110,30 @@ final class Outbox {
         SourceDeliveries.connectionEnded(state);
     }
 
-    /** Before anything is given back and others are chosen; to be lifted after both. */
+    /**
+     * Pauses the groups if there is anything to return. Lift the fence after returning the messages
+     * and updating the rotation.
+     */
     Fence announce(List<Group> groups) {
         boolean nothing = inflight.size() == 0 && queue.isEmpty();
         return new Fence(port, nothing ? List.of() : groups, Fence.NO_EPOCH, 0);
     }
 
-    /** What was claimed has arrived, and has been dealt with. */
+    /** A message claimed under that epoch has arrived and was handled. */
     private void arrived(long epoch) {
         if (!fences.isEmpty()) {
             fences.removeIf(fence -> fence.arrived(epoch));
         }
     }
 
-    /** After what goes back to the groups went: from now on others are chosen. */
+    /**
+     * Marks the window offline, so that groups choose other members. Call after returning messages.
+     */
     void close() {
         credit.close();
     }
 
-    /** A message for plain subscriptions. */
+    /** Sends, queues or drops a message for the session's plain subscriptions. */
     void plain(Message message, Grant grant) {
         if (state.isTraced(message)) {
             state.trace(message, grant, null).matched();
@@ -170,7 +174,10 @@ final class Outbox {
         }
     }
 
-    /** A message that a group chose this member for, under a grant that may be replaced by now. */
+    /**
+     * Handles a message that a group dispatched to this member; its grant may have been replaced
+     * since.
+     */
     void shared(Member member, long epoch, Waiting next) {
         receive(next, member, epoch);
         if (next.qos() > 0) {
@@ -178,7 +185,9 @@ final class Outbox {
         }
     }
 
-    /** The usual case of {@link #shared}, without a queue entry; false if it does not apply. */
+    /**
+     * The fast path of {@link #shared}, which allocates no queue entry; false if it does not apply.
+     */
     boolean trySend(Member member, Grant grant, Message message, long epoch, @Nullable Hold hold) {
         boolean current =
                 epoch == window().epoch() && !member.hasLeft() && !failures.wasWithdrawn(epoch);
@@ -203,7 +212,7 @@ final class Outbox {
         } else if (to != null && epoch == window().epoch()) {
             sendShared(to, next);
         } else if (counted && (to != null ? member.mayBeKeptFor() : member.keepsTurn())) {
-            // Its client is away, or came back just now, be it for a session that ends with it.
+            // The client is offline or has just reconnected, possibly with a session expiry of 0.
             await(next);
             pump();
         } else {
@@ -213,11 +222,12 @@ final class Outbox {
 
     private void sendShared(Connection to, Waiting next) {
         Member member = Objects.requireNonNull(next.member());
-        // QoS 0 also when the socket filled meanwhile: what was chosen before stays in order, and
-        // its number is bounded by the mailbox.
+        // QoS 0 is sent even if the socket has filled meanwhile: that keeps the order of dispatch,
+        // and the mailbox bounds the number of such messages.
         boolean keeps = member.mayBeKeptFor() || queue.hasShares();
         if (next.qos() > 0 && keeps && isWaiting()) {
-            // Behind what waits for this member already; its credit serves that.
+            // It queues behind this member's earlier messages, and its credit sends the first of
+            // them.
             await(next);
             credit();
         } else {
@@ -294,7 +304,10 @@ final class Outbox {
         }
     }
 
-    /** An acknowledgement is late, or of the wrong kind: that delivery would never complete. */
+    /**
+     * An acknowledgement that completes nothing is late, or has the wrong type for its delivery,
+     * which would then never complete.
+     */
     private void unmatched(String packet, int packetId) {
         Outbound outbound = inflight.get(packetId);
         if (outbound == null) {
@@ -334,14 +347,14 @@ final class Outbox {
         pump();
     }
 
-    /** Retained messages for a new subscription. */
+    /** Starts sending retained messages to a new subscription. */
     void replay(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
         replays.add(filter, retained, grant);
         pump();
         replays.record();
     }
 
-    /** Stops sending retained messages for a subscription that is no more. */
+    /** Stops sending retained messages to a removed subscription. */
     void stopReplay(SubscriptionFilter filter) {
         replays.stop(filter);
     }
@@ -383,7 +396,10 @@ final class Outbox {
         }
     }
 
-    /** Sends what waits, as far as credit and socket allow; credit left over goes to the window. */
+    /**
+     * Sends queued messages as far as credit and the socket allow, and returns spare credit to the
+     * window.
+     */
     private void pump() {
         Connection to = wire.connection();
         if (to == null) {
@@ -407,7 +423,10 @@ final class Outbox {
         return !queue.isEmpty();
     }
 
-    /** Drops what may not wait any more and checks the acknowledgement timeout; true to go on. */
+    /**
+     * Drops expired messages and checks the acknowledgement timeout; true if it must be called
+     * again.
+     */
     boolean purge(long now) {
         boolean awaitsAck = failures.checkAckTimeout(now);
         boolean trimLater = inflight.trim();
@@ -415,7 +434,7 @@ final class Outbox {
         return polled;
     }
 
-    /** After something was put into the queue. */
+    /** Starts the periodic purge if a queued message can expire. */
     void watch() {
         if (queue.asksForPurges()) {
             poll();
@@ -437,8 +456,8 @@ final class Outbox {
     }
 
     /**
-     * All that the client is owed, in order. What others have taken meanwhile is theirs; what they
-     * may still take they may not any more.
+     * Adds all deliveries to the snapshot, in order. Those that other members have taken are
+     * removed instead, and open offers are cancelled.
      */
     void pack(SnapshotBuilder builder) {
         for (Outbound o = inflight.first(); o != null; o = o.next) {
@@ -467,7 +486,7 @@ final class Outbox {
         return new Restoration(port, state, replays);
     }
 
-    /** A message has become safe that something waits for. */
+    /** Sends the deliveries that were waiting for a commit. */
     void proceed() {
         wire.proceed();
     }
@@ -479,8 +498,8 @@ final class Outbox {
             if (offer != null && !offer.reclaim()) {
                 removeTaken(o);
             } else if (o.stage == Stage.RELEASED) {
-                // It may go without credit, but as a rule it has one: else a client that never
-                // completes would get new identifiers with each connection.
+                // PUBREL needs no credit, but takes one if it can. Otherwise a client that never
+                // sends PUBCOMP would occupy more packet identifiers with each connection.
                 o.credited = credit.takeSpare();
                 to.send(new Pubrel(o.packetId, ReasonCode.SUCCESS, Details.NONE));
             } else {

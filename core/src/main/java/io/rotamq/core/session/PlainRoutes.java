@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plain subscriptions of one shard's sessions. A message reaches the shard once; here it is
- * resolved into one copy for each session, or for each subscription, as configured. Owned by the
- * shard; what a topic resolves to is kept until the subscriptions change.
+ * Indexes the plain (non-shared) subscriptions of one shard's sessions. A message reaches the shard
+ * once, and is fanned out here into one copy per session or per subscription, as configured.
+ * Matches are cached by topic until the subscriptions change. Owned by the shard.
  */
 public final class PlainRoutes {
-    /** Rough cost of a session in a cached match. */
+    /** Estimated bytes per session in a cached match. */
     private static final int TARGET = 32;
 
     private final TopicTrie<Ranks<Subscription>> trie;
@@ -63,15 +63,18 @@ public final class PlainRoutes {
     }
 
     /**
-     * Whether a message of QoS 1 or 2 to the topic would have to be stored for a session of this
-     * shard. Any thread: it looks at the index itself, and a session that becomes durable at the
-     * same moment may be missed.
+     * Whether a QoS 1 or 2 message on the topic would have to be stored for a session of this
+     * shard. Any thread may ask, since it bypasses the cache; it may miss a session that is just
+     * becoming durable.
      */
     public boolean owesDurably(TopicName topic) {
         return owesAny(topic, Session::isDurable);
     }
 
-    /** Likewise, whether a session of this shard has no memory to queue such a message. */
+    /**
+     * Whether a matching session of this shard has no memory to queue a QoS 1 or 2 message; any
+     * thread.
+     */
     public boolean lacksMemory(TopicName topic) {
         return owesAny(topic, session -> session.lacksMemory() && mayReceive(session, topic));
     }
@@ -98,7 +101,7 @@ public final class PlainRoutes {
     /**
      * Adds a subscription.
      *
-     * @param replaced by it, if the client had subscribed to the filter before
+     * @param replaced the client's earlier subscription to the same filter, if any
      */
     void put(Subscription subscription, @Nullable Subscription replaced) {
         TopicFilter filter = subscription.filter().filter();
@@ -153,7 +156,7 @@ public final class PlainRoutes {
                     filters[0]++;
                     subscriptions.forEach(matching::add);
                 });
-        // A session subscribes once to a filter: with one alone there is nothing to merge.
+        // A session subscribes to a filter only once, so a single filter leaves nothing to merge.
         Target[] targets = merge && filters[0] > 1 ? merged(matching) : separate(matching);
         cache.put(topic, targets, (long) TARGET * matching.size());
         return targets;
@@ -208,7 +211,7 @@ public final class PlainRoutes {
         return others.with(subscription);
     }
 
-    /** Null when nothing is left. */
+    /** Null if no subscription remains. */
     private static @Nullable Ranks<Subscription> without(
             @Nullable Ranks<Subscription> before, @Nullable Subscription subscription) {
         int at = before == null || subscription == null ? -1 : before.find(subscription.place());

@@ -37,7 +37,7 @@ final class QueueLimits {
                 && queued > Math.max(memory.guaranteed(online), memory.quota(queued, online));
     }
 
-    /** Queues a delivery, and drops what the bounds then require. */
+    /** Queues a delivery, then drops messages if the queue exceeds its limits. */
     void add(Waiting waiting) {
         if (port.memory().isCritical()) {
             // Local publishers were refused long before; this bounds what other nodes forward.
@@ -77,7 +77,7 @@ final class QueueLimits {
         }
     }
 
-    /** Drops what is too old or has expired; true if more may follow. */
+    /** Drops the messages that are too old or have expired; true if later purges may be needed. */
     boolean purge(long now) {
         drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
         drop(queue.expired(now), DropReason.EXPIRED);

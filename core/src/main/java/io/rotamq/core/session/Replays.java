@@ -9,9 +9,14 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The retained messages that a session is still to be sent. Owned by the session's shard. */
+/**
+ * The retained messages still to be sent to a session's new subscriptions, one replay per SUBSCRIBE
+ * filter. Owned by the session's shard.
+ */
 final class Replays {
-    /** Unfinished replays of retained messages beyond which a filter has only its latest. */
+    /**
+     * Beyond this many unfinished replays, a new replay replaces earlier ones of the same filter.
+     */
     private static final int MANY_REPLAYS = 1_000;
 
     private final Deque<RetainedReplay> replays = new ArrayDeque<>(0);
@@ -31,19 +36,16 @@ final class Replays {
         return replays.isEmpty();
     }
 
-    /**
-     * Retained messages for a subscription. They begin anew if it asks again before it got all: who
-     * asks often and takes nothing must not pile up more than one replay.
-     */
+    /** Queues the retained messages for a subscription. */
     void add(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
         if (replays.size() >= MANY_REPLAYS) {
-            // A client that subscribes again and again and takes nothing: one for each filter.
+            // A client that keeps subscribing without reading must not accumulate replays.
             stop(filter);
         }
         replays.add(new RetainedReplay(filter, retained, grant, false));
     }
 
-    /** The subscription is no more [MQTT-3.10.4-2]. */
+    /** Cancels the replays of a removed subscription [MQTT-3.10.4-2]. */
     void stop(SubscriptionFilter filter) {
         replays.removeIf(
                 replay -> {
@@ -55,12 +57,12 @@ final class Replays {
                 });
     }
 
-    /** One that was stored goes on with its client. */
+    /** Adds a recovered replay, which continues when the client connects. */
     void restore(RetainedReplay replay) {
         replays.add(replay);
     }
 
-    /** What is left by now is to outlive the process. */
+    /** Stores the unfinished replays of a durable session, so that they survive a restart. */
     void record() {
         if (!state.diary.isDurable()) {
             return;
@@ -72,12 +74,12 @@ final class Replays {
         }
     }
 
-    /** The session is over, with all that was written down of it. */
+    /** Forgets all replays of an ended session; their records are deleted with the session's. */
     void clear() {
         replays.clear();
     }
 
-    /** Sends one message, or finds that a replay is over; false if the client takes no more now. */
+    /** Sends one message or removes a finished replay; false if the client can take no more now. */
     boolean sendNext(Connection to) {
         RetainedReplay replay = replays.getFirst();
         Message message = replay.peek(port.now());

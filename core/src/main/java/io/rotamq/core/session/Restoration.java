@@ -22,9 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records as the {@linkplain Change changes} that wrote them: those of the store are
- * replayed, those of another node executed. So deliveries are in flight under their identifiers
- * again [MQTT-4.4.0-1]. Owned by the session's shard, which does not work yet when a store is read.
+ * Rebuilds a session from records, by turning them back into the {@linkplain Change changes} that
+ * wrote them. Records from the local store are only replayed; those of a migration snapshot are
+ * also written. In-flight deliveries keep their packet identifiers [MQTT-4.4.0-1]. Runs on the
+ * session's shard or, during recovery, before the shard starts.
  */
 public final class Restoration {
     private final SessionPort port;
@@ -38,17 +39,17 @@ public final class Restoration {
         this.replays = replays;
     }
 
-    /** The session as it was stored; before all else. */
+    /** Restores the session record; call this first. */
     public void restore(SessionRecord record) {
         state.replay(new Change.Described(record));
     }
 
-    /** A subscription as it was stored; in the order in which they were made. */
+    /** Restores a stored subscription; call in order of creation. */
     public void restore(SubscriptionRecord record) {
         state.replay(joined(record));
     }
 
-    /** A subscription that another node packed: it is a new one here. */
+    /** Adds a subscription of a migration snapshot, with a new generation of this node. */
     void unpack(SubscriptionRecord there, long generation) {
         state.execute(
                 joined(
@@ -70,11 +71,11 @@ public final class Restoration {
     }
 
     /**
-     * Retained messages that a subscription was still to get, after all subscriptions.
+     * Resumes an interrupted replay of retained messages; call after restoring the subscriptions.
      *
-     * @param retained all that there are now
-     * @param passed topics whose messages were sent
-     * @return false if the subscription is no more
+     * @param retained the retained messages that match now
+     * @param passed the topics that were already sent
+     * @return false if the subscription no longer exists
      */
     public boolean replay(ReplayRecord record, Replay<Message> retained, Set<TopicName> passed) {
         SubscriptionFilter filter = record.filter();
@@ -89,7 +90,9 @@ public final class Restoration {
         return true;
     }
 
-    /** A delivery as it was stored; in their order, after all subscriptions of all sessions. */
+    /**
+     * Restores a stored delivery; call in sequence order, after the subscriptions of all sessions.
+     */
     public void restore(DeliveryRecord record, Message message) {
         Stored stored = Objects.requireNonNull(message.stored());
         stored.restored();
@@ -100,7 +103,7 @@ public final class Restoration {
         changes(record, new Waiting(message, grant, member, hold, keep), state::replay);
     }
 
-    /** A delivery that another node packed; in their order. */
+    /** Adds a delivery of a migration snapshot; call in sequence order. */
     void unpack(DeliveryRecord record, Message message) {
         Grant grant = grant(record.terms());
         Member member = member(record.group(), grant);
@@ -109,7 +112,7 @@ public final class Restoration {
         changes(record, waiting.keptBy(state.diary.place(waiting)), state::execute);
     }
 
-    /** As a rule the grant of the delivery before: many wait under the same one. */
+    /** Reuses the previous delivery's grant if it is equal, as it mostly is, to save memory. */
     private Grant sameOrNew(DeliveryRecord.Terms terms) {
         Grant before = latest;
         if (before != null
@@ -134,7 +137,7 @@ public final class Restoration {
                 terms.generations());
     }
 
-    /** Those that bring a delivery as far as it was. */
+    /** Emits the changes that bring a delivery to its recorded stage. */
     private static void changes(DeliveryRecord record, Waiting waiting, Consumer<Change> sink) {
         if (record.stage() == DeliveryRecord.Stage.WAITING) {
             sink.accept(new Change.Queued(waiting, null));
@@ -150,8 +153,8 @@ public final class Restoration {
     }
 
     /**
-     * Null for a plain delivery, and if the group has ended. A session that has left the group
-     * completes what it was sent, and gives back the rest when it ends.
+     * Null for a plain delivery, or if the group has ended. A session that has left the group
+     * completes what it was sent, and returns the rest when it ends.
      */
     private @Nullable Member member(String group, Grant grant) {
         SubscriptionFilter filter = group.isEmpty() ? null : SubscriptionFilter.parse(group);

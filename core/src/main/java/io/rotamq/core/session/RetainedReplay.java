@@ -9,21 +9,24 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Retained messages on their way to a new subscription, one at a time as the client takes them. */
+/**
+ * A cursor over the retained messages for one new subscription, advanced as fast as the client
+ * takes them. Owned by the session's shard.
+ */
 final class RetainedReplay {
     private final SubscriptionFilter filter;
     private final Replay<Message> messages;
     private final Grant grant;
 
-    /** Whether it began before the process did. */
+    /** Whether it was recovered after a restart. */
     private final boolean resumed;
 
     private @Nullable Message next;
 
-    /** Of its records in the store; 0 while it has none. */
+    /** The id of its records in the store; 0 while it has none. */
     private long number;
 
-    /** What was sent before it got its number in this process. */
+    /** The topics sent before it was recorded, or before the restart. */
     private final Set<TopicName> passed = new LinkedHashSet<>();
 
     RetainedReplay(
@@ -34,7 +37,7 @@ final class RetainedReplay {
         this.resumed = resumed;
     }
 
-    /** Of the subscription that asked for it. */
+    /** The subscription that it serves. */
     SubscriptionFilter filter() {
         return filter;
     }
@@ -44,8 +47,8 @@ final class RetainedReplay {
     }
 
     /**
-     * The next message that has not expired; null when all have been passed. What goes at QoS 0 is
-     * not noted down: after a crash it is not sent, for it may have been before.
+     * The next unexpired message; null at the end. QoS 0 sends are not recorded, so a resumed
+     * replay skips all QoS 0 messages rather than risk duplicates.
      */
     @Nullable Message peek(long now) {
         while (next == null && !messages.done()) {
@@ -66,7 +69,7 @@ final class RetainedReplay {
         next = null;
     }
 
-    /** A message was sent at QoS 1 or 2. */
+    /** Notes that the topic's message was sent at QoS 1 or 2. */
     void sent(TopicName topic) {
         if (number == 0) {
             passed.add(topic);

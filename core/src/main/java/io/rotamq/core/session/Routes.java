@@ -27,18 +27,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node-wide index: for each filter the shards and the other nodes with plain subscribers, and
- * the groups. Read by all shards without a lock, written by any of them: a change is visible to
- * every later match when the call returns, so that SUBACK may leave.
+ * The node's routing table: for each topic filter, the groups, and the shards and other nodes with
+ * plain subscribers. All shards read it without a lock, and any may write it. A change is visible
+ * to every later match once the call returns, so the SUBACK can then be sent.
  */
 public final class Routes {
-    /** Held from the question whether a group has a place until that is taken. */
+    /** Held from the check of a group's member limit until the new member has joined. */
     final Object admission = new Object();
 
     private final TopicTrie<Route> trie;
     private final AtomicLong generations = new AtomicLong();
 
-    /** By identity; written with the lock of the trie, so that a group and its route agree. */
+    /**
+     * Keyed by share name and filter. Written under the trie's lock, so that a group and its route
+     * agree.
+     */
     private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
 
     private final int shards;
@@ -47,7 +50,7 @@ public final class Routes {
     private volatile GroupRules rules;
     private volatile SharingPermission permission;
 
-    /** Set before the shards work. */
+    /** Set before the shards start. */
     private Announcer announcer = Announcer.NOBODY;
 
     private @Nullable LaneKeeper laneKeeper;
@@ -59,32 +62,38 @@ public final class Routes {
         this.shards = shards;
     }
 
-    /** Whom to tell what other nodes have to know; before the shards work. */
+    /**
+     * Sets the listener that publishes local subscriptions to other nodes; call before the shards
+     * start.
+     */
     public void announceTo(Announcer others) {
         announcer = others;
     }
 
-    /** Who says where lanes of groups are; before the shards work. */
+    /** Sets who decides which node owns a group's key queues; call before the shards start. */
     public void laneKeeper(LaneKeeper keeper) {
         laneKeeper = keeper;
     }
 
-    /** Failed deliveries of all groups of the node. */
+    /** The counts of failed deliveries, for all groups of the node. */
     public FailureCounts failures() {
         return failures;
     }
 
-    /** A number for a subscription that no other on this node has or had. */
+    /** Returns a subscription generation that was never used on this node. */
     public long nextGeneration() {
         return generations.incrementAndGet();
     }
 
-    /** Generations from now on are above this one. */
+    /** Makes all later generations greater than {@code after}. */
     public void startGenerations(long after) {
         generations.set(after);
     }
 
-    /** Rises with every change; a match is valid while it stays as it was before the look-up. */
+    /**
+     * Increases with every change. A cached match is valid while the epoch read before it is
+     * current.
+     */
     public long epoch() {
         return trie.epoch();
     }
@@ -105,7 +114,7 @@ public final class Routes {
         return new Match(collector.shards, collector.peers, collector.groups);
     }
 
-    /** The group of that identity, if it has a session. */
+    /** The group with that share name and filter; null if it has no member. */
     public @Nullable Group group(String shareName, TopicFilter filter) {
         Route.Entry entry = groups.get(identity(shareName, filter));
         return entry == null ? null : entry.group();
@@ -116,7 +125,7 @@ public final class Routes {
         groups.values().forEach(entry -> sink.accept(entry.group()));
     }
 
-    /** A share name is one level, so the first slash ends it. */
+    /** A share name contains no slash, so the key is unambiguous. */
     private static String identity(String shareName, TopicFilter filter) {
         return shareName + '/' + filter;
     }
@@ -141,7 +150,7 @@ public final class Routes {
         announcer.plain(filter, shard, false);
     }
 
-    /** The node in that slot has plain subscribers. */
+    /** Adds the node in that peer slot to those with plain subscribers for the filter. */
     public void addPeer(TopicFilter filter, int slot) {
         trie.update(filter, route -> (route == null ? Route.NONE : route).withPeer(slot));
     }
@@ -150,7 +159,7 @@ public final class Routes {
         trie.update(filter, route -> route == null ? null : route.withoutPeer(slot));
     }
 
-    /** Makes the session a member, creating the group with its first one. */
+    /** Adds a local session to a group, which is created if necessary. */
     Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
         Member member = admit(filter, session, grant, keys, made -> made.group().join(made));
         announcer.present(member);
@@ -159,9 +168,9 @@ public final class Routes {
     }
 
     /**
-     * Makes a session of another node a member, creating the group with its first one.
+     * Adds a session of any node to a group, which is created if necessary.
      *
-     * @param admits has the group {@linkplain Group#admit admit} it
+     * @param admits must {@linkplain Group#admit admit} the new member to its group
      */
     public Member admit(
             SubscriptionFilter filter,
@@ -178,13 +187,13 @@ public final class Routes {
         return made;
     }
 
-    /** Its connection came or went, or its client subscribed again. */
+    /** Announces that a member has connected, disconnected or subscribed again. */
     void changed(Member member) {
         announcer.present(member);
         sources.membersChanged(member.group().toString());
     }
 
-    /** How the group behaves, or would behave. */
+    /** The settings that the group has, or would have if it existed. */
     public GroupSettings settingsOf(SubscriptionFilter filter) {
         return rules.settingsOf(String.valueOf(filter.shareName()), filter.filter().toString());
     }
@@ -197,7 +206,10 @@ public final class Routes {
         permission = next;
     }
 
-    /** Other rules from now on; calls {@code sink} with each group that they change. */
+    /**
+     * Replaces the group rules. Calls {@code sink} with each changed group and its previous
+     * settings.
+     */
     public void regroup(GroupRules next, BiConsumer<Group, GroupSettings> sink) {
         rules = next;
         forEachGroup(
@@ -222,7 +234,7 @@ public final class Routes {
                     Route.Entry of = entry == null ? begin(filter) : entry;
                     made[0] = member.apply(of.group());
                     joins.accept(made[0]);
-                    // The same route, and so no new epoch, if the group was there.
+                    // An existing group leaves the route, and so the epoch, unchanged.
                     return isNew ? route.with(of) : route;
                 });
         return made[0];
@@ -235,12 +247,12 @@ public final class Routes {
                 Group.begin(shareName, filter.filter(), owner, settingsOf(filter), laneKeeper);
         Route.Entry entry = new Route.Entry(nextGeneration(), group);
         groups.put(identity(filter), entry);
-        // The rules may have changed before others could find it.
+        // The rules may have changed before the group became visible to other threads.
         group.regroup(settingsOf(filter));
         return entry;
     }
 
-    /** Takes the member out of its group; true if the group ended with it. */
+    /** Removes the member from its group; true if it was the last, which ends the group. */
     public boolean leave(Member member) {
         Group group = member.group();
         boolean[] last = new boolean[1];
@@ -262,13 +274,13 @@ public final class Routes {
     }
 
     /**
-     * What a topic matched.
+     * The destinations of a topic.
      *
      * @param shards bit set of the shards with plain subscribers
-     * @param peers bit set of slots of other nodes with plain subscribers
+     * @param peers bit set of the slots of other nodes with plain subscribers
      */
     public record Match(long shards, long peers, Group[] groups) {
-        /** The same without the group of that name, written as {@code $share/name/filter}. */
+        /** This match without the given group, named as {@code $share/name/filter}. */
         public Match without(String group) {
             return new Match(
                     shards,
@@ -304,11 +316,11 @@ public final class Routes {
     }
 
     /**
-     * Hears what the other nodes of a cluster have to know of the subscriptions of this one. Called
-     * by the shard of the session, after the change.
+     * Receives the changes of local subscriptions that other nodes must learn. Called on the
+     * session's shard, after the change.
      */
     public interface Announcer {
-        /** Of a node without others. */
+        /** For a standalone node. */
         Announcer NOBODY =
                 new Announcer() {
                     @Override
@@ -321,16 +333,16 @@ public final class Routes {
                     public void left(Member member) {}
                 };
 
-        /** A shard has plain subscribers for a filter, or has none any more. */
+        /** A shard has gained its first plain subscriber for a filter, or lost its last. */
         void plain(TopicFilter filter, int shard, boolean subscribed);
 
         /** The number of a filter's plain subscriptions whose messages are stored has changed. */
         default void persistent(TopicFilter filter, int change) {}
 
-        /** A session is a member of a group, on these terms, with or without a connection. */
+        /** A member has joined, or its options or connection status have changed. */
         void present(Member member);
 
-        /** It is one no more. */
+        /** A member has left its group. */
         void left(Member member);
     }
 }

@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of QoS 1 and 2 that wait for a session: because its client is away, or its window full.
- * Bounded by messages and bytes; at the bound plain messages follow the configured policy, and of
- * the share that a group keeps for a member the oldest stay. Bounded by age too, if so configured.
+ * A session's queued QoS 1 and 2 messages, which wait because the client is offline or its window
+ * is full. Limited by count, bytes and optionally age. On overflow a plain message follows the
+ * configured policy, while a group's message never displaces an older one.
  */
 final class SendQueue {
     /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
@@ -34,10 +34,10 @@ final class SendQueue {
     /** Read by other shards when memory is short. */
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Of these, those that a group chose the session for. */
+    /** The number of queued messages that came from groups. */
     private int shares;
 
-    /** Of these, those that expire some time. */
+    /** The number of queued messages with a Message Expiry Interval. */
     private int expiring;
 
     private boolean isWatched;
@@ -48,9 +48,11 @@ final class SendQueue {
     }
 
     /**
+     * A delivery that has not been sent yet.
+     *
      * @param member the member that the group chose; null for a plain subscription
-     * @param hold what the delivery holds until it is over; null for nothing
-     * @param keep what keeps the message for a durable session; null for nothing
+     * @param hold the lock on its routing key; null if there is none
+     * @param keep its reference to the stored message; null if the delivery is not stored
      */
     record Waiting(
             Message message,
@@ -73,7 +75,7 @@ final class SendQueue {
         return queue.isEmpty();
     }
 
-    /** Whether something waits that a group chose the session for. */
+    /** Whether any queued message came from a group. */
     boolean hasShares() {
         return shares > 0;
     }
@@ -86,7 +88,7 @@ final class SendQueue {
         return queue.size();
     }
 
-    /** What has to go, now that another has been added. */
+    /** The entries to drop, in queue order, if the latest addition exceeded a limit. */
     List<Waiting> overflow() {
         if (!exceeds(queue.size(), bytes())) {
             return List.of();
@@ -106,7 +108,7 @@ final class SendQueue {
         return messages > bounds.maximumQueued() || size > bounds.maximumQueuedBytes();
     }
 
-    /** What has waited at the head for longer than it may; time spent down counts. */
+    /** The entries at the head that exceed the age limit; broker downtime counts. */
     List<Waiting> tooOld(long now) {
         if (!hasAgeBound() || queue.isEmpty() || !isTooOld(queue.getFirst(), now)) {
             return List.of();
@@ -118,18 +120,18 @@ final class SendQueue {
         return waiting.message().age(now) > bounds.maximumQueuedAge();
     }
 
-    /** Wherever it stands. */
+    /** The expired entries, at any position. */
     List<Waiting> expired(long now) {
         return expiring == 0 ? List.of() : select(each -> each.message().isExpired(now));
     }
 
-    /** After a purge: true if more may follow. */
+    /** Call after a purge; true if later purges may be needed. */
     boolean staysWatched() {
         isWatched = mayBePurged();
         return isWatched;
     }
 
-    /** True if it has to be purged from now on, and nobody does so yet. */
+    /** True if periodic purges have become necessary and are not scheduled yet. */
     boolean asksForPurges() {
         boolean asks = !isWatched && mayBePurged();
         isWatched |= asks;
@@ -140,12 +142,12 @@ final class SendQueue {
         return !queue.isEmpty() && (expiring > 0 || hasAgeBound());
     }
 
-    /** Whether the time has to be asked for. */
+    /** Whether an age limit is set; without one the clock need not be read. */
     boolean hasAgeBound() {
         return bounds.maximumQueuedAge() > 0;
     }
 
-    /** Whatever the bounds. */
+    /** Appends without checking the limits. */
     void add(Waiting waiting) {
         memory.charge(ENTRY + (waiting.message().hold() ? waiting.message().size() : 0));
         queue.add(waiting);
@@ -166,12 +168,12 @@ final class SendQueue {
         return isSame(queue.peekFirst(), waiting);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a message may be owed twice on the same terms
+    @SuppressWarnings("ReferenceEquality") // a message may be queued twice with equal options
     private static boolean isSame(@Nullable Waiting one, Waiting other) {
         return one == other;
     }
 
-    /** What a predicate says, in order. */
+    /** The matching entries, in order. */
     List<Waiting> select(Predicate<Waiting> which) {
         return queue.isEmpty() ? List.of() : queue.stream().filter(which).toList();
     }
@@ -181,7 +183,8 @@ final class SendQueue {
     }
 
     /**
-     * Takes out these, which stand in this order; at either end whatever the length of the queue.
+     * Removes the entries, which must be in queue order. Removal at either end does not scan the
+     * queue.
      */
     void remove(List<Waiting> leaving) {
         leaving.forEach(this::forget);

@@ -30,9 +30,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that belongs to a client identifier [MQTT-3.1.3-2]: subscriptions, deliveries in flight
- * and waiting, inbound QoS 2 identifiers. Created on the shard of the loop that accepted its client
- * and owned by it to the end; groups on other shards read only what {@link Recipient} shows.
+ * The state of one client identifier [MQTT-3.1.3-2]: subscriptions, queued and in-flight
+ * deliveries, and inbound QoS 2 packet identifiers. It stays on the shard that created it; groups
+ * on other shards read only what {@link Recipient} exposes.
  */
 public final class Session implements Recipient, LogSubject {
     /** Session Expiry Interval of a session that never expires, in seconds. */
@@ -54,7 +54,7 @@ public final class Session implements Recipient, LogSubject {
 
     private volatile boolean persistent;
 
-    /** Read by whoever looks at the groups. */
+    /** Read by any thread that reports on groups. */
     private volatile @Nullable Attachment attachment;
 
     /** The connection, if its client limits the size of packets. */
@@ -63,10 +63,10 @@ public final class Session implements Recipient, LogSubject {
     /** Whether its connection is being replaced by another. */
     private boolean suspended;
 
-    /** Of the latest connection to this node; null if there was none. */
+    /** From the latest connection to this node; null if there was none. */
     private @Nullable Identity identity;
 
-    /** Null unless its client came from another node; set by {@link SessionTransfer}. */
+    /** Null unless the session has migrated here; set by {@link SessionTransfer}. */
     @Nullable Deduplicator deduplicator;
 
     public Session(
@@ -127,7 +127,7 @@ public final class Session implements Recipient, LogSubject {
                         grant.identifiers());
     }
 
-    /** The client that is connected, or was last. */
+    /** The client that is connected, or was connected last. */
     public Identity identity() {
         return identity != null ? identity : Identity.offline(clientId, state.record().username());
     }
@@ -160,28 +160,28 @@ public final class Session implements Recipient, LogSubject {
         return state.diary.isClosed();
     }
 
-    /** Seconds that the session outlives its connection; {@link #NEVER} for ever. */
+    /** The Session Expiry Interval in seconds, or {@link #NEVER}. */
     public long expiryInterval() {
         return state.record().expiry();
     }
 
     void expiryChanged() {
-        // Until its CONNACK may leave nothing is sent, and what comes is kept.
+        // A durable session sends nothing before its CONNACK, so until then it queues what arrives.
         persistent = expiryInterval() > 0 || (isDurable() && !online);
     }
 
-    /** Whether it survives the process. */
+    /** Whether it is stored, and so survives a restart. */
     @Override
     public boolean isDurable() {
         return state.diary.isDurable();
     }
 
-    /** By which the store knows a durable session, which no other has or had; else 0. */
+    /** Its id in the store, which is never reused; 0 unless it is durable. */
     public long number() {
         return state.record().id();
     }
 
-    /** What outlives its connection. */
+    /** The state that outlasts a connection. */
     public SessionState state() {
         return state;
     }
@@ -190,12 +190,15 @@ public final class Session implements Recipient, LogSubject {
         return subscriptions.values();
     }
 
-    /** Deliveries in flight. */
+    /** The number of deliveries in flight. */
     public int inflight() {
         return state.inflight.size();
     }
 
-    /** Drops what may not wait any more; true if more may follow. */
+    /**
+     * Drops expired messages and checks the acknowledgement timeout; true if it must be called
+     * again.
+     */
     public boolean purge(long now) {
         return outbox.purge(now);
     }
@@ -215,17 +218,17 @@ public final class Session implements Recipient, LogSubject {
         outbox.limits().trim(share);
     }
 
-    /** Deliveries that wait. */
+    /** The number of queued deliveries. */
     public int queued() {
         return state.queue.size();
     }
 
-    /** What the client of a connection allows. */
+    /** The limits that a client set in its CONNECT. */
     public record Allowance(int receiveMaximum, long maximumPacketSize) {}
 
     /**
-     * A connection begins, after its CONNACK: sends again what was not acknowledged, then what
-     * waited, and only then takes new messages [MQTT-4.4.0-1].
+     * Attaches a connection after its CONNACK. Unacknowledged deliveries are resent first, then
+     * queued messages are sent, and only then new ones [MQTT-4.4.0-1].
      */
     public void attach(Connection connection, Allowance allowance) {
         limited = allowance.maximumPacketSize() == UNLIMITED ? null : connection;
@@ -243,7 +246,9 @@ public final class Session implements Recipient, LogSubject {
         memberships.tellRoom();
     }
 
-    /** The connection is gone, the session stays: what a group can do better elsewhere, it gets. */
+    /**
+     * The connection has closed and the session remains. Its groups may redispatch its messages.
+     */
     public void detach() {
         if (!online) {
             return;
@@ -252,7 +257,9 @@ public final class Session implements Recipient, LogSubject {
         abandon();
     }
 
-    /** A connection is replaced by another of the same client: nothing is redispatched. */
+    /**
+     * The connection is being taken over by another of the same client, so nothing is redispatched.
+     */
     public void suspend() {
         suspended |= online;
         online = false;
@@ -262,8 +269,8 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /**
-     * Nobody follows a connection that was suspended. Its groups get back what others may deliver
-     * before they turn to others, so that nothing newer passes by it.
+     * No connection follows the suspended one. The groups get its messages back before they choose
+     * other members, so that newer messages do not overtake them.
      */
     public void abandon() {
         suspended = false;
@@ -275,18 +282,23 @@ public final class Session implements Recipient, LogSubject {
         fence.lift();
     }
 
-    /** The rules of a group changed: what was kept for an absent member may go to others now. */
+    /**
+     * After a group's policy has changed, returns what it no longer queues for this offline member.
+     */
     public void reconsider(Member member) {
         if (!online && !suspended && !member.hasLeft() && !member.keepsTurn()) {
             outbox.reconsider(member);
         }
     }
 
-    /** The session is over: its groups get what others may deliver, the rest is counted. */
+    /**
+     * Ends the session. Its groups get back what other members may deliver; the rest is counted as
+     * dropped.
+     */
     public void end() {
         state.execute(new Change.Ended());
         online = false;
-        // Nothing is kept for it any more, neither what it gives back now.
+        // Groups must not queue anything for it again, including the messages that it returns now.
         persistent = false;
         attachment = null;
         List<Group> successions = memberships.successions();
@@ -299,7 +311,7 @@ public final class Session implements Recipient, LogSubject {
         port.meter().count(Counter.SESSIONS_ENDED);
     }
 
-    /** Nothing comes for it any more. */
+    /** Removes all subscriptions, and releases the session's memory. */
     private void withdraw() {
         List.copyOf(subscriptions.values())
                 .forEach(each -> state.execute(new Change.Left(each.filter())));
@@ -309,7 +321,7 @@ public final class Session implements Recipient, LogSubject {
         footprint.end();
     }
 
-    /** A message for its plain subscriptions. */
+    /** Delivers a message for its plain subscriptions, unless it is a duplicate. */
     void deliver(Message message, Grant grant) {
         if ((deduplicator == null || deduplicator.admitsDirect(message))
                 && (message.qos() < 2 || SessionTransfer.isFirstCopy(this, port, message))) {
@@ -322,14 +334,17 @@ public final class Session implements Recipient, LogSubject {
         return subscriptions.plainGrants(message);
     }
 
-    /** Whether groups may queue messages for it while it is offline; not during a migration. */
+    /**
+     * Sets whether groups may queue messages for it while it is offline; they may not during a
+     * migration.
+     */
     void keepsTurn(boolean keeps) {
         persistent = keeps;
         memberships.refresh();
         memberships.ask();
     }
 
-    /** A message that a group chose this member for. */
+    /** Delivers a message that a group dispatched to this member. */
     public void deliver(
             Member member,
             Grant grant,
@@ -342,12 +357,12 @@ public final class Session implements Recipient, LogSubject {
         }
     }
 
-    /** A credit that was claimed under {@code epoch} is not needed. */
+    /** Returns an unused credit that was claimed under {@code epoch}. */
     public void unclaim(long epoch) {
         outbox.unclaim(epoch);
     }
 
-    /** Another member has a delivery that this one did not acknowledge. */
+    /** Another member has taken a delivery that this session offered. */
     public void taken(Offer offer) {
         outbox.taken(offer);
     }
@@ -364,12 +379,12 @@ public final class Session implements Recipient, LogSubject {
         outbox.pubcomp(packetId);
     }
 
-    /** A message has become safe that something waits for. */
+    /** Sends the deliveries that were waiting for a commit. */
     public void proceed() {
         outbox.proceed();
     }
 
-    /** The socket has room again. */
+    /** The socket has become writable again. */
     public void writable() {
         outbox.writable();
         wantWork();
@@ -387,7 +402,7 @@ public final class Session implements Recipient, LogSubject {
     /**
      * Adds or replaces a subscription.
      *
-     * @param keys routing keys that the session takes as a member of a group
+     * @param keys the routing keys that the session accepts as a member of a group
      */
     public Subscribed subscribe(
             SubscriptionFilter filter,
@@ -410,12 +425,12 @@ public final class Session implements Recipient, LogSubject {
         }
     }
 
-    /** How it goes on at another node, and how one of another node goes on here. */
+    /** The operations that migrate this session to or from another node. */
     public SessionTransfer transfer() {
         return new SessionTransfer(this, port, outbox, routes::nextGeneration);
     }
 
-    /** It goes on at another node: nothing of it stays. */
+    /** Removes a session that has migrated to another node. */
     void leaveNode() {
         state.execute(new Change.Ended());
         outbox.end();
@@ -424,14 +439,14 @@ public final class Session implements Recipient, LogSubject {
         port.meter().count(Counter.SESSIONS_MOVED);
     }
 
-    /** What puts in their place things that were stored or packed. */
+    /** The operations that rebuild this session from stored or migrated records. */
     public Restoration restoration() {
         return outbox.restoration();
     }
 
     /**
-     * After all is restored, before the shards work: the end of the process was the loss of the
-     * connection. What is returned has to be done on the shard then.
+     * Treats a restored session as just disconnected, and pauses its groups. The returned action
+     * offers its messages and resumes the groups; it must run on the session's shard.
      */
     public Runnable lost() {
         Fence fence = outbox.announce(memberships.successions());
@@ -483,12 +498,12 @@ public final class Session implements Recipient, LogSubject {
         fence.lift();
     }
 
-    /** Tells the groups which hold messages that this session can take some. */
+    /** Tells the groups with a backlog that this session has credit again. */
     void wantWork() {
         memberships.wantWork();
     }
 
-    /** Other nodes were told that it can take nothing: they hear when it can. */
+    /** Other nodes were told that the session has no credit, and must be told when it has. */
     public void oweRoom() {
         memberships.oweRoom();
     }

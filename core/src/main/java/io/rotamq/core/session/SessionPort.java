@@ -16,7 +16,7 @@ import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a session needs of the shard that owns it. */
+/** What a session needs from the shard that owns it. */
 public interface SessionPort {
     /** Index of the shard. */
     int index();
@@ -24,7 +24,7 @@ public interface SessionPort {
     /** Milliseconds of the core's clock. */
     long now();
 
-    /** Where the shard writes what is durable; null if the node has no store. */
+    /** The shard's message store; null if the node has no store. */
     default @Nullable Archive archive() {
         return null;
     }
@@ -34,19 +34,19 @@ public interface SessionPort {
         return null;
     }
 
-    /** A durable session begins on the shard. */
+    /** A session of the shard has become durable. */
     default void durableBegins() {}
 
     /** A durable session has ended. */
     default void durableEnds() {}
 
-    /** The session has something for its client that waits until a message is safe. */
+    /** Asks for a call of {@link Session#proceed} once the message is committed. */
     default void awaits(Session session, Stored stored) {}
 
-    /** The session can take work, of which other nodes were told otherwise. */
+    /** The session has credit again, after other nodes were told that it had none. */
     default void hasRoom(Session session) {}
 
-    /** The session has deadlines: {@link Session#purge} is to be called until it returns false. */
+    /** Asks for periodic calls of {@link Session#purge}, until it returns false. */
     default void purges(Session session) {}
 
     /** Closes the session's connection, if it has one; an MQTT 5 client is told why. */
@@ -58,36 +58,36 @@ public interface SessionPort {
 
     MemoryBudget memory();
 
-    /** Gives messages that a member did not finish back to their group. */
+    /** Returns messages that a member did not complete to their group. */
     void giveBack(Group group, List<Pending> messages);
 
-    /** The members of the group changed, and something waits. */
+    /** Asks a group with a backlog to dispatch again, because its members have changed. */
     void wantsWork(Group group);
 
-    /** The member can take work, and something waits in its group. */
+    /** Asks a group with a backlog to dispatch to a member that has credit again. */
     void wantsWork(Member member);
 
-    /** A delivery that held a routing key is over, however it ended. */
+    /** Releases the key lock of a delivery that has ended, in whatever way. */
     void over(Hold hold);
 
     /**
-     * A delivery of a group came with its session from another node; it goes on holding its key.
+     * Locks the routing key of a delivery that has migrated here with its session.
      *
-     * @return its hold; null if the group keeps no order by key
+     * @return the lock; null if the group does not order by key
      */
     default @Nullable Hold adopt(Group group, Message message) {
         return null;
     }
 
-    /** A delivery that holds a routing key goes on at another node. */
+    /** A delivery that locks a routing key has migrated to another node. */
     default void depart(Hold hold) {}
 
-    /** What kept a message is not needed any more. */
+    /** Deletes a store reference that is no longer needed. */
     default void drop(@Nullable Keep keep) {}
 
-    /** What a session announced that it gives back to the group is on its way. */
+    /** Resumes a paused group, after the messages that were returned to it. */
     void returned(Group group);
 
-    /** The last session of the group has left. */
+    /** The last member of the group has left. */
     void ended(Group group);
 }

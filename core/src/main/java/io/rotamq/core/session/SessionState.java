@@ -15,12 +15,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a session outlives its connection, and if it is durable the process: a state machine that
- * only a {@link Change} moves. {@link Handlers} decide, {@link #execute} writes and replays, and
- * recovery replays what was written. Owned by the session's shard.
+ * The part of a session that outlasts its connection and, if it is durable, a restart. It is a
+ * state machine that only a {@link Change} alters: {@link Handlers} decide, {@link #execute} writes
+ * and applies the change, and recovery replays what was written. Owned by the session's shard.
  *
- * <p>A change is replayed when its records are in the journal. It is the reply that waits for their
- * commit.
+ * <p>A change takes effect as soon as its records are in the journal; only the reply to the client
+ * waits for their commit.
  */
 public final class SessionState {
     final SubscriptionBook subscriptions;
@@ -49,7 +49,7 @@ public final class SessionState {
         this.record = new SessionRecord(0, session.clientId(), 0, SessionRecord.CONNECTED, null);
     }
 
-    /** Carries out a decision; returns its reply. */
+    /** Executes a command's change, and returns its reply. */
     <R> R execute(Decision<R> decision) {
         Change change = decision.change();
         if (change != null) {
@@ -64,8 +64,8 @@ public final class SessionState {
     }
 
     /**
-     * By itself for what is written already, or is executed later with the records that it rests
-     * on.
+     * Applies a change without writing it: it is stored already, or is executed later with the
+     * records that it depends on.
      */
     void replay(Change change) {
         change.replay(this);
@@ -83,40 +83,40 @@ public final class SessionState {
         }
     }
 
-    /** How the session is; its number is 0 unless it is durable. */
+    /** The current session record; its id is 0 unless the session is durable. */
     public SessionRecord record() {
         return record;
     }
 
     /**
-     * CONNECT, with a Session Expiry Interval in seconds. A session that is durable stays so to its
-     * end, which may be near now.
+     * Records a CONNECT with its Session Expiry Interval in seconds. A durable session stays
+     * durable until it ends, even if the interval is now 0.
      */
     public void connected(long expiry, @Nullable Will will) {
         execute(Handlers.describe(this, expiry, SessionRecord.CONNECTED, will, record.custody()));
     }
 
-    /** Sets the user that the next description of the session records. */
+    /** Sets the user name for the next write of the session record. */
     void username(@Nullable String name) {
         record = record.withUsername(name);
     }
 
-    /** DISCONNECT with another Session Expiry Interval, in seconds. */
+    /** Records the Session Expiry Interval of a DISCONNECT, in seconds. */
     public void expiry(long seconds) {
         execute(Handlers.describe(this, seconds, record.away(), record.will(), record.custody()));
     }
 
     /**
-     * The client of a session with an expiry is gone.
+     * Records that the client of a persistent session has disconnected.
      *
      * @param since milliseconds of the wall clock
-     * @param will that is still to be published
+     * @param will the will that is still to be published
      */
     public void away(long since, @Nullable Will will) {
         execute(Handlers.describe(this, record.expiry(), since, will, record.custody()));
     }
 
-    /** The will that is still to be published is this, or none. */
+    /** Replaces or removes the will that is still to be published. */
     public void will(@Nullable Will will) {
         if (!Objects.equals(will, record.will())) {
             custody(record.custody(), will);
@@ -127,40 +127,42 @@ public final class SessionState {
         execute(Handlers.describe(this, record.expiry(), record.away(), will, custody));
     }
 
-    /** Whether a QoS 2 publish of the client with that identifier waits for its PUBREL. */
+    /** Whether an inbound QoS 2 publish with that packet identifier awaits its PUBREL. */
     public boolean owns(int packetId) {
         return inbound.get(packetId);
     }
 
     /**
-     * A message is the broker's [MQTT-4.3.3-10]; its record is in the store, or {@linkplain
-     * #recordOwned follows}.
+     * Accepts ownership of an inbound QoS 2 message [MQTT-4.3.3-10], in memory only. Its record is
+     * already stored, or {@linkplain #recordOwned is written later}.
      */
     public void own(int packetId) {
         replay(new Change.Owned(packetId, true));
     }
 
-    /** It is not: the message could not be stored. */
+    /** Undoes {@link #own}, because the message could not be stored. */
     public void disown(int packetId) {
         replay(new Change.Owned(packetId, false));
     }
 
-    /** Writes down that the message is the broker's, together with the message. */
+    /**
+     * Stores the packet identifier of an inbound QoS 2 message, in the same batch as the message.
+     */
     public void recordOwned(int packetId) {
         execute(new Change.Owned(packetId, true));
     }
 
-    /** PUBREL [MQTT-4.3.3-11]; false if there is no such message. */
+    /** Handles a PUBREL [MQTT-4.3.3-11]; false if the packet identifier is unknown. */
     public boolean release(int packetId) {
         return execute(Handlers.pubrel(this, packetId));
     }
 
-    /** After its end: nothing is left of it in the store. */
+    /** Deletes the remaining records of an ended session. */
     public void erase() {
         execute(new Change.Erased());
     }
 
-    /** The subscriptions that a grant was made of, in its order. */
+    /** The subscriptions that a grant combines, in the grant's order. */
     public List<MatchedSubscription> subscriptionsOf(Grant grant) {
         return subscriptions.describe(grant);
     }
@@ -184,7 +186,9 @@ public final class SessionState {
         return trace(outbound.message, outbound.grant, outbound.member);
     }
 
-    /** Any trace needs it, to label the message's next delivery as a redispatch. */
+    /**
+     * Recorded for every active trace, which labels the message's next delivery as a redispatch.
+     */
     void traceReturn(Outbound outbound, String reason) {
         if (tracer.isOn()) {
             trace(outbound).returned(outbound.packetId, reason);

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What migration may do with a session's private state. The old node sends a snapshot, forwards the
+ * Gives migration access to a session's private state. The old node sends a snapshot, forwards the
  * messages that were queued after it, and removes the session. Owned by the session's shard.
  */
 public final class SessionTransfer {
@@ -39,7 +39,7 @@ public final class SessionTransfer {
     private final LongSupplier generations;
 
     /**
-     * @param generations gives numbers to subscriptions
+     * @param generations supplies the generations of imported subscriptions
      */
     SessionTransfer(Session session, SessionPort port, Outbox outbox, LongSupplier generations) {
         this.generations = generations;
@@ -58,8 +58,8 @@ public final class SessionTransfer {
     /**
      * A snapshot of the offline session, which stays unchanged.
      *
-     * @param will that is still to be published
-     * @param horizon of each series of messages, the last that this node has had
+     * @param will the will that is still to be published
+     * @param horizon for each series of message identities, the last one that this node has seen
      */
     public Luggage pack(Clock clock, @Nullable Will will, List<Long> horizon) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
@@ -116,7 +116,10 @@ public final class SessionTransfer {
         }
     }
 
-    /** Groups queue nothing more for it, so that every snapshot has the same messages of theirs. */
+    /**
+     * Stops groups from queueing for the session, so that all its snapshots have the same group
+     * messages.
+     */
     public void freeze() {
         session.keepsTurn(false);
     }
@@ -125,7 +128,7 @@ public final class SessionTransfer {
         session.keepsTurn(true);
     }
 
-    /** Before {@link #taken}, if it is not known which snapshot the other node has. */
+    /** Call before {@link #taken} if it is unknown which snapshot the other node has. */
     public void keepPlain() {
         outbox.leftovers().unpackPlain();
     }
@@ -165,7 +168,7 @@ public final class SessionTransfer {
         }
     }
 
-    /** The previous process has sent a snapshot to another node. */
+    /** Notes that a snapshot was sent to another node before the restart. */
     public void wasOffered() {
         outbox.leftovers().packed();
     }
@@ -204,7 +207,7 @@ public final class SessionTransfer {
     /**
      * Restores another node's snapshot into this new session.
      *
-     * @param arrivals orders messages on this shard
+     * @param arrivals supplies this shard's arrival numbers
      */
     public void unpack(Luggage snapshot, Clock clock, LongSupplier arrivals) {
         unpack(snapshot, clock, arrivals, Custody.HERE);
@@ -286,7 +289,7 @@ public final class SessionTransfer {
     }
 
     /**
-     * @param sure that the session has not had the message
+     * @param sure whether the session has certainly not received the message before
      */
     private void deliver(Message message, Grant grant, boolean sure) {
         if (!sure && grant.qosOf(message) == 2) {

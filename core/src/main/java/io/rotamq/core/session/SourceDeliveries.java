@@ -11,8 +11,9 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
 
 /**
- * Sends messages that a group's source keeps itself. They use the session's window and packet
- * identifiers, but are never stored, queued or resent. Used on the session's shard.
+ * Sends messages that a group's source, such as a stream, stores itself. They use the session's
+ * window and packet identifiers, but the session never stores, queues or resends them. Used on the
+ * session's shard.
  */
 public final class SourceDeliveries {
     private final Session session;

@@ -1,12 +1,12 @@
 package io.rotamq.core.session;
 
-/** What became of a request for a subscription. */
+/** The outcome of subscribing to one topic filter. */
 public enum Subscribed {
     NEW,
-    /** It takes the place of the one before. */
+    /** It replaces an earlier subscription to the same filter. */
     REPLACED,
-    /** The rules of the group allow no more members. */
+    /** The group has reached its member limit. */
     GROUP_FULL,
-    /** There is no memory for it. */
+    /** The memory budget has no room for it. */
     EXHAUSTED
 }

@@ -9,10 +9,10 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of a session, as it is now; replaced whole when the client subscribes again.
+ * One subscription of a session. Immutable: it is replaced when the client subscribes again.
  *
- * @param member the session's place in the group; null for a plain subscription
- * @param since generation of the first SUBSCRIBE to the filter
+ * @param member the session's membership of the group; null for a plain subscription
+ * @param since the generation of the first SUBSCRIBE to the filter
  */
 public record Subscription(
         Session session,
@@ -21,7 +21,7 @@ public record Subscription(
         @Nullable Member member,
         long since)
         implements Ranked {
-    /** Among those to the same filter: as old as its generation. */
+    /** Subscriptions to the same filter are ordered by generation. */
     @Override
     public long place() {
         return generation();
@@ -32,9 +32,9 @@ public record Subscription(
     }
 
     /**
-     * As it is stored.
+     * Its stored form.
      *
-     * @param number of the session
+     * @param number the session's id in the store
      */
     SubscriptionRecord record(long number) {
         return record(

@@ -19,8 +19,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one session, in the order in which they were made, and their places in the
- * indexes and groups of the node. Owned by the session's shard.
+ * Holds one session's subscriptions in order of creation, and keeps the node's indexes and groups
+ * in step with them. Owned by the session's shard.
  */
 final class SubscriptionBook {
     private final Session session;
@@ -52,8 +52,8 @@ final class SubscriptionBook {
     }
 
     /**
-     * The session's place in a group, or in its stead one that it has given up; null if there is no
-     * such group.
+     * The session's member in a group or, if it has unsubscribed, a stand-in that has already left.
+     * Null if the group does not exist.
      */
     @Nullable Member memberOrFormer(SubscriptionFilter filter, Grant grant) {
         Subscription subscription = subscriptions.get(filter);
@@ -76,15 +76,15 @@ final class SubscriptionBook {
                 : footprint.affords(filter, keys.size());
     }
 
-    /** Whether its group, if it has one, takes another member. */
+    /** Whether the filter's group, if there is one, accepts another member. */
     boolean findsPlace(SubscriptionFilter filter) {
         Group group = group(filter);
         return group == null || group.hasPlaceFor(session.clientId());
     }
 
     /**
-     * Whether the configuration would refuse the subscription if it were a new one. One that was
-     * made stays: what its session is owed, and its group, is not lost by a bound that was lowered.
+     * Whether the current settings would refuse the subscription if it were new. A restored one is
+     * kept anyway, so that lowering a limit loses neither queued messages nor a group.
      */
     boolean isBeyond(SubscriptionFilter filter) {
         CoreSettings settings = port.settings();
@@ -96,7 +96,7 @@ final class SubscriptionBook {
                 || footprint.isBeyondBudget();
     }
 
-    /** Adds or replaces a subscription, whatever the bounds. */
+    /** Adds or replaces a subscription without checking limits. */
     void put(SubscriptionRecord record) {
         SubscriptionRecord.Options options = record.options();
         Grant grant =
@@ -137,7 +137,7 @@ final class SubscriptionBook {
         }
     }
 
-    /** Neither index nor group knows of it any more. */
+    /** Removes a subscription, also from its index or group. */
     void remove(SubscriptionFilter filter) {
         Subscription subscription = Objects.requireNonNull(subscriptions.remove(filter));
         port.meter().count(Counter.UNSUBSCRIBED);
@@ -151,7 +151,7 @@ final class SubscriptionBook {
         } else if (routes.leave(member)) {
             port.ended(member.group());
         } else if (member.group().pending() > 0) {
-            // What waited for this member alone need not wait any more.
+            // Messages that waited for this member can now go to others.
             port.wantsWork(member.group());
         }
     }

@@ -5,10 +5,10 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy that a topic owes to a session by its plain subscriptions.
+ * A session that gets one copy of a topic's messages through its plain subscriptions.
  *
- * @param own the grant of a message that the client published itself: without its No Local
- *     subscriptions; null if that leaves none
+ * @param own the grant for the client's own messages, which omits its No Local subscriptions; null
+ *     if none remains
  */
 record Target(Session session, Grant grant, @Nullable Grant own) {
     /** Null if No Local excludes the message. */

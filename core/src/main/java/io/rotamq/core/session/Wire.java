@@ -26,8 +26,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one delivery goes out on the present connection of a session: first or again, whether it may,
- * and whether the socket has room for more. Owned by the session's shard.
+ * Writes a session's deliveries to its current connection. It drops those that have expired or are
+ * too large, holds back those that must wait for a commit, and blocks the window while the socket
+ * is full. Owned by the session's shard.
  */
 final class Wire {
     private static final long HELD_WHEN_SHORT = 512 * 1024;
@@ -39,7 +40,7 @@ final class Wire {
     private final Credit credit;
     private final Window window;
 
-    /** What may be sent when something else is safe, and what has to stay behind it. */
+    /** The deliveries that wait for a commit, and those that must stay behind them. */
     private final Deque<Gated> gate = new ArrayDeque<>(0);
 
     /** A delivery, and the journal position that must be committed before it is sent. */
@@ -57,7 +58,7 @@ final class Wire {
         this.window = credit.window();
     }
 
-    /** The connection; null while the client is away. */
+    /** Null while the client is offline. */
     @Nullable Connection connection() {
         return connection;
     }
@@ -102,13 +103,13 @@ final class Wire {
         }
     }
 
-    /** The window was opened anew, as one with room. */
+    /** Call after opening the window, which clears its blocked flag. */
     void opened(Connection to) {
         blocked = false;
         block(to);
     }
 
-    /** The socket has room again, or the client has acknowledged enough. */
+    /** Unblocks the window if the socket and the limit on unacknowledged bytes allow it. */
     void unblock() {
         blocked = false;
         window.block(false);
@@ -118,17 +119,17 @@ final class Wire {
         }
     }
 
-    /** Whether what groups were told, that there is no room, is not true any more. */
+    /** Whether the window is still blocked although there is room again. */
     boolean isWronglyBlocked() {
         Connection to = connection;
         return blocked && to != null && hasRoom(to);
     }
 
     /**
-     * Sends a message for the first time, be it the first of the queue; with QoS 1 and 2 its credit
-     * is taken already.
+     * Sends a new delivery, or the head of the queue, for the first time. At QoS 1 and 2 the caller
+     * has taken its credit.
      *
-     * @param replayed whether it is a retained message that a new subscription gets
+     * @param replayed whether it is a retained message for a new subscription
      */
     void send(Connection to, Waiting next, boolean replayed) {
         int qos = next.qos();
@@ -193,7 +194,7 @@ final class Wire {
         }
     }
 
-    /** PUBREC was received: PUBREL leaves when that is safe. */
+    /** Answers a PUBREC with PUBREL, once the PUBREC is committed if the delivery is stored. */
     void release(Connection to, Outbound outbound) {
 
         if (state.isTraced(outbound.message)) {
@@ -214,14 +215,14 @@ final class Wire {
                         });
     }
 
-    @SuppressWarnings("ReferenceEquality") // connections are told apart, not compared
+    @SuppressWarnings("ReferenceEquality") // compares by identity
     private boolean isCurrent(Connection to) {
         return connection == to;
     }
 
     /**
-     * A delivery ends that was never in flight: the first of the queue, or one that the session
-     * never had.
+     * Ends a delivery that was never in flight: the head of the queue, or one that was never
+     * queued.
      */
     void over(Waiting next) {
         if (state.queue.isFirst(next)) {
@@ -232,7 +233,7 @@ final class Wire {
         over(next.hold());
     }
 
-    /** A delivery has ended: its routing key is free. */
+    /** Releases the key lock of an ended delivery, if it has one. */
     void over(@Nullable Hold hold) {
         if (hold != null) {
             port.over(hold);
@@ -240,9 +241,9 @@ final class Wire {
     }
 
     /**
-     * A QoS 2 PUBLISH of a durable session leaves when it is safe that it may have been sent, and
-     * that its message was published: else a crash could make two of it. Those of QoS 1 and 2
-     * behind it stay in order.
+     * A stored QoS 2 delivery is sent only after its record and its message are committed;
+     * otherwise a crash could duplicate it. Later QoS 1 and 2 deliveries wait behind it, to keep
+     * their order.
      */
     private void pass(Connection to, Outbound outbound) {
         Archive archive = port.archive();
@@ -255,7 +256,7 @@ final class Wire {
         archive.journal().afterCommit(this::proceed);
     }
 
-    /** Something has become safe. */
+    /** Sends the held-back deliveries whose records are now committed. */
     void proceed() {
         Connection to = connection;
         Archive archive = port.archive();
@@ -273,18 +274,21 @@ final class Wire {
                 return;
             }
             gate.remove();
-            // The client may have acknowledged it meanwhile, before it was sent again.
+            // The client may have acknowledged it before this resend.
             if (inflight.get(first.packetId) == first && first.stage == Stage.PUBLISHED) {
                 transmit(to, first, first.sent);
             }
         }
     }
 
-    /** Sends again with the original identifier and DUP 1 [MQTT-3.3.1-1]; expiry has no say. */
+    /**
+     * Resends with the original packet identifier and DUP 1 [MQTT-3.3.1-1], even if the message has
+     * expired.
+     */
     void resend(Connection to, Outbound outbound) {
         boolean done = inflight.get(outbound.packetId) != outbound;
         if (done || outbound.stage == Stage.RELEASED) {
-            // Acknowledged on this connection before its turn came.
+            // It was acknowledged on this connection before it could be resent.
             credit.addSpare();
             return;
         }
@@ -302,7 +306,7 @@ final class Wire {
         pass(to, outbound);
     }
 
-    /** Lets groups know when the client takes no more, whatever its credit. */
+    /** Blocks the window if the client can take no more, whatever its credit. */
     void block(Connection to) {
         if (!blocked && !hasRoom(to)) {
             blocked = true;
@@ -332,7 +336,7 @@ final class Wire {
         return fits ? null : DropReason.TOO_LARGE;
     }
 
-    /** Most messages never expire: then the clock is not asked. */
+    /** Most messages never expire, and then the clock is not read. */
     private long remainingExpiry(Message message) {
         return message.expires() ? message.remainingExpiry(port.now()) : -1;
     }
@@ -359,9 +363,9 @@ final class Wire {
     }
 
     /**
-     * Whether there is room in the socket, and little enough unacknowledged: a client that never
-     * acknowledges large messages holds no more bytes than one that is away, and hardly any when
-     * memory is short. Deliveries in flight cannot be evicted, so they get half of the quota.
+     * Whether the socket is writable and the unacknowledged bytes are within bounds. A client that
+     * never acknowledges large messages may hold no more than an offline one, and very little when
+     * memory is short. Deliveries in flight cannot be evicted, so they get only half of the quota.
      */
     private boolean hasRoom(Connection to) {
         long held = inflight.bytes();

@@ -1,6 +1,6 @@
 /**
- * Sessions: subscriptions, what is in flight and what waits, packet identifiers, and the plain
- * (non-shared) routes of one shard. Everything here is owned by one shard.
+ * MQTT sessions: subscriptions, queued and in-flight deliveries, and the QoS flows towards the
+ * client. Start at {@link io.rotamq.core.session.Session}. Everything here is owned by one shard.
  */
 @NullMarked
 package io.rotamq.core.session;

@@ -5,9 +5,9 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 
 /**
- * What has to be settled when a message leaves a backlog: the loss is counted, its first holder is
- * told, the hold of the delivery that brought it back ends, and it is pending no more. Works for
- * the shard that owns the group.
+ * Does the bookkeeping when a message leaves a backlog: counts a drop, notifies the member that
+ * offered it, ends the key lock of its previous delivery, and releases its pending count and
+ * memory. Runs on the group's owner shard.
  */
 final class Accounts {
     private final GroupPort port;
@@ -20,7 +20,7 @@ final class Accounts {
         this.memory = memory;
     }
 
-    /** Counts the loss, unless the message was no longer the group's to lose. */
+    /** Drops the entry and counts that, unless the member that offered it has resumed it. */
     void discard(Group group, Pending pending, DropReason reason) {
         if (pending.take()) {
             group.dropMessage(reason, meter, pending.message(), null, pending.message().topic());
@@ -32,7 +32,10 @@ final class Accounts {
         left(group, pending);
     }
 
-    /** The message is another's now, or nobody's: it is over for the member that gave it back. */
+    /**
+     * The entry was redispatched or dropped, which ends its previous delivery and that one's key
+     * lock.
+     */
     void taken(Pending pending) {
         Hold before = pending.hold();
         if (before != null) {
@@ -41,7 +44,7 @@ final class Accounts {
         told(pending);
     }
 
-    /** Its first holder is told that another has it. */
+    /** Tells the member that offered the entry, if any, that it was taken. */
     void told(Pending pending) {
         Offer offer = pending.offer();
         if (offer != null) {
@@ -49,7 +52,7 @@ final class Accounts {
         }
     }
 
-    /** A delivery that held its key has ended; whoever keeps the lane hears of it, once. */
+    /** Ends a key lock. If another node owns the key queues, that node is told, once. */
     void over(Hold hold) {
         boolean news = !hold.isOver();
         hold.over();
@@ -59,7 +62,10 @@ final class Accounts {
         }
     }
 
-    /** After it was posted to a member, if it was: what is published now may not overtake it. */
+    /**
+     * Releases the pending count and memory. Call after posting the message to its member, so that
+     * a new publish cannot overtake it.
+     */
     void left(Group group, Pending pending) {
         group.falls(pending.message());
         memory.release(Pending.cost(pending.message()));

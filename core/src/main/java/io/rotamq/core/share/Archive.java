@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one shard on their way into the store and out of it: each is there once, however
- * many refer to it. Owned by the shard.
+ * Stores and deletes one shard's messages and their backlog records. A message is stored once and
+ * reference-counted, however many sessions and groups need it. Owned by the shard.
  */
 public final class Archive {
     private final Journal journal;
@@ -24,7 +24,7 @@ public final class Archive {
     private final Consumer<Stored> confirmed;
 
     /**
-     * @param confirmed told of each message of this shard that has become safe
+     * @param confirmed called for each message stored by {@link #hold}, once it is committed
      */
     public Archive(Journal journal, Numbers numbers, Clock clock, Consumer<Stored> confirmed) {
         this.journal = journal;
@@ -41,7 +41,7 @@ public final class Archive {
         return numbers;
     }
 
-    /** Refers to the message, and stores it if nobody does that. */
+    /** Adds a reference to the message, and stores it if it has no other. */
     public Stored hold(Message message) {
         while (true) {
             Stored known = message.stored();
@@ -57,25 +57,25 @@ public final class Archive {
         }
     }
 
-    /** The message as it is to be stored. */
+    /** The message's stored form. */
     public Content content(Message message) {
         return message.content(clock);
     }
 
-    /** Writes the message down. */
+    /** Writes the message's record. */
     public void put(Message message, Stored stored) {
         stored.written();
         new MessageRecord(stored.id(), message.content(clock), message.identity())
                 .put(journal.record());
     }
 
-    /** A group is owed the message, and no durable session has it. */
+    /** Stores the message for a group's backlog, and returns the reference. */
     public Keep backlog(Message message, Group group) {
         Stored stored = hold(message);
         return execute(new BacklogRecord(group.toString(), stored.id(), false), stored);
     }
 
-    /** What a durable session had goes back to its group. */
+    /** Moves a reference from a durable session to its group's backlog. */
     public @Nullable Keep toBacklog(@Nullable Keep keep) {
         if (keep == null || keep.isBacklog()) {
             return keep;
@@ -85,12 +85,12 @@ public final class Archive {
         return back;
     }
 
-    /** A QoS 2 PUBLISH may be sent to a member whose session ends with the process. */
+    /** Records that a QoS 2 message may have been sent to a member whose session is not stored. */
     public void begun(Keep backlog) {
         execute(backlog.owedToGroup(true), backlog.stored());
     }
 
-    /** It was not sent after all: anybody may have it. */
+    /** Undoes {@link #begun}: the message was not sent, so any member may get it. */
     public void notBegun(Keep backlog) {
         execute(backlog.owedToGroup(false), backlog.stored());
     }
@@ -100,25 +100,28 @@ public final class Archive {
         return replay(record, stored);
     }
 
-    /** What a group is owed by a record, live and at recovery; the caller refers to the message. */
+    /**
+     * The reference that a backlog record stands for, live and at recovery. The caller has retained
+     * the message.
+     */
     public static Keep replay(BacklogRecord record, Stored stored) {
         return Keep.backlog(stored, record.group());
     }
 
-    /** One reference less. */
+    /** Decrements the message's reference count, and deletes the message at zero. */
     public void release(Stored stored) {
         if (stored.release()) {
             MessageRecord.delete(journal.record(), stored.id());
         }
     }
 
-    /** Ends what keeps a message, and the message if nothing else does. */
+    /** Deletes a reference's record, and the message if that was its last reference. */
     public void drop(Keep keep) {
         erase(keep);
         release(keep.stored());
     }
 
-    /** Removes the record of what keeps a message, which something else keeps now. */
+    /** Deletes only a reference's record, because another record has taken over the reference. */
     public void erase(Keep keep) {
         if (keep.isBacklog()) {
             BacklogRecord.delete(journal.record(), keep.group(), keep.stored().id());

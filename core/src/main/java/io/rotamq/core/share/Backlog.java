@@ -14,26 +14,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages a group holds because no member can take them now, in lines. A line waits for its
- * owner – among the lines of that member – or for anybody, or for the delivery that holds its key.
- * Owned by the shard that owns the group; the counts may be read by anybody.
+ * A group's undispatched messages, in one queue per ordering key of the strategy. A non-empty queue
+ * waits for a particular member, for any member, or for the delivery that locks its key. Owned by
+ * the group's owner shard; any thread may read the counts.
  */
 final class Backlog {
     private final Map<Object, Line> lines = new HashMap<>();
 
-    /** Those that have messages, the one with the oldest first. */
+    /** The non-empty queues, ordered by their oldest message. */
     private final IndexedHeap<Line> byAge = new IndexedHeap<>(Line.Index.ALL);
 
     private final IndexedHeap<Line> unowned = new IndexedHeap<>(Line.Index.READY);
     private final IndexedHeap<Line> unownedAtMostOnce = new IndexedHeap<>(Line.Index.READY);
 
     /**
-     * Of deliveries made by {@code key_shared}, while the group has another strategy, or another
-     * node keeps its lanes.
+     * Key locks that block no queue here, because the group no longer uses {@code key_shared} or
+     * another node owns its key queues. They apply again if that changes.
      */
     private final Set<Hold> asleep = new HashSet<>(0);
 
-    /** Holds of lanes here by the identity of their messages, where there are other nodes. */
+    /** In a cluster, the locks on local queues, by message identity. */
     private final Map<Long, Hold> byIdentity = new HashMap<>(0);
 
     private final AtomicInteger size = new AtomicInteger();
@@ -43,25 +43,25 @@ final class Backlog {
     private Regime regime;
     private long nextLine;
 
-    /** Failed messages that wait for their next attempt, outside the lines. */
+    /** Failed messages that wait for their next attempt, outside the queues. */
     private final Set<RetryScheduler.Retry> retries = new LinkedHashSet<>(0);
 
     private volatile int retrying;
 
-    /** Deliveries with a hold that came from other nodes. */
+    /** The number of key locks adopted from other nodes. */
     long adopted;
 
     /** Set by any shard with a drain request; lets the owner dispatch before that request runs. */
     volatile boolean creditReturned;
 
-    /** Whether the owner lists the group among those that hold messages. */
+    /** Whether the owner shard lists the group among those with a backlog. */
     boolean listed;
 
     Backlog(Regime regime) {
         this.regime = regime;
     }
 
-    /** The rules by which the lines are laid. */
+    /** The policy by which messages are currently assigned to queues. */
     Regime regime() {
         return regime;
     }
@@ -74,22 +74,25 @@ final class Backlog {
         return size.getPlain() == 0;
     }
 
-    /** Lines that have messages. */
+    /** The number of non-empty queues. */
     int lines() {
         return waitingLines.getOpaque();
     }
 
-    /** Messages in the longest line since the backlog was empty. */
+    /** The greatest length of any queue since the backlog was last empty. */
     int longestLine() {
         return longest.getOpaque();
     }
 
-    /** Deliveries under way that hold a routing key. */
+    /** The number of key locks that block a queue. */
     int held() {
         return held.getOpaque();
     }
 
-    /** The line of a message, be it empty; to be closed by who leaves it so. */
+    /**
+     * The message's queue, created if necessary. A caller that leaves it empty must {@link #close}
+     * it.
+     */
     Line lineOf(Message message) {
         Object key = regime.lineOf(message);
         Line line = lines.get(key);
@@ -106,7 +109,7 @@ final class Backlog {
         return line != null && !line.isFree();
     }
 
-    /** Forgets a line that has nothing and that nothing holds. */
+    /** Removes the queue if it is empty and unlocked. */
     void close(Line line) {
         if (line.isFree()) {
             lines.remove(line.key(), line);
@@ -141,7 +144,7 @@ final class Backlog {
         return first;
     }
 
-    /** Takes out of a line what expired and what its first holder has resumed. */
+    /** Removes a queue's expired entries, and those that the offering member has resumed. */
     List<Pending> purge(Line line, long now) {
         List<Pending> dead =
                 line.removeAll(pending -> !pending.isOpen() || pending.message().isExpired(now));
@@ -158,12 +161,12 @@ final class Backlog {
         close(line);
     }
 
-    /** The line with the oldest message, or with the oldest of QoS 0 if there is any. */
+    /** The queue with the oldest message, preferring QoS 0 queues; null if the backlog is empty. */
     @Nullable Line oldest() {
         return byAge.isEmpty() ? null : byAge.first();
     }
 
-    /** Those that have messages. */
+    /** The non-empty queues, oldest first. */
     List<Line> all() {
         return byAge.sorted();
     }
@@ -172,7 +175,7 @@ final class Backlog {
         return atMostOnce ? unownedAtMostOnce : unowned;
     }
 
-    /** The line waits among these from now on. */
+    /** Moves the queue to a wait list: that of one member, or that for any member. */
     void hang(Line line, IndexedHeap<Line> queue) {
         if (!line.waitsIn(queue)) {
             leaveQueue(line);
@@ -181,7 +184,7 @@ final class Backlog {
         link(line);
     }
 
-    /** The lines that may go on, in a queue of their own: to be chosen for anew. */
+    /** Moves all ready queues to a new wait list, so that each is dispatched afresh. */
     IndexedHeap<Line> ready() {
         IndexedHeap<Line> ready = new IndexedHeap<>(Line.Index.READY);
         for (Line line : all()) {
@@ -205,7 +208,7 @@ final class Backlog {
         block(retry);
     }
 
-    /** Where the strategy promises order, later messages of the same line wait for the retry. */
+    /** Where the strategy promises order, later messages of the same queue wait for the retry. */
     private void block(RetryScheduler.Retry retry) {
         retry.blocked = null;
         if (regime.strategy().hasAffinity() && regime.lanes() == null) {
@@ -216,7 +219,7 @@ final class Backlog {
         }
     }
 
-    /** The caller has to serve the line that it blocked. */
+    /** The caller must then dispatch the queue that the retry blocked. */
     void removeRetry(RetryScheduler.Retry retry) {
         retries.remove(retry);
         retrying = retries.size();
@@ -227,7 +230,7 @@ final class Backlog {
         }
     }
 
-    /** A delivery has come back to the group: its hold no longer blocks its key. */
+    /** A delivery has returned to the group, so its lock no longer blocks its queue. */
     void returned(Pending pending) {
         Hold hold = pending.hold();
         if (hold != null && !hold.isOver()) {
@@ -239,7 +242,7 @@ final class Backlog {
         }
     }
 
-    /** The delivery of a message from this line begins. */
+    /** Locks the queue for the delivery of one of its messages. */
     Hold hold(Line line, Group group, Message message) {
         Hold hold = new Hold(group, message);
         hold(line, hold);
@@ -252,7 +255,8 @@ final class Backlog {
         link(line);
         Hold twin = hold.identity() == 0 ? null : byIdentity.put(hold.identity(), hold);
         if (twin != null && (twin.away || hold.away)) {
-            // A node has told of a delivery that is known here as well: its end is told only once.
+            // Another node reported a delivery that is also known here. Its end is reported only
+            // once, so only one lock may remain.
             Hold needless = twin.away ? twin : hold;
             byIdentity.put(hold.identity(), twin.away ? hold : twin);
             needless.over();
@@ -260,17 +264,17 @@ final class Backlog {
         }
     }
 
-    /** The delivery of that message which holds a lane here; null if there is none. */
+    /** The lock of that message's delivery on a local queue; null if there is none. */
     @Nullable Hold find(long identity) {
         return byIdentity.get(identity);
     }
 
-    /** Lanes here that deliveries on other nodes hold. */
+    /** The locks on local queues whose deliveries are on other nodes. */
     List<Hold> away() {
         return byIdentity.values().stream().filter(hold -> hold.away).toList();
     }
 
-    /** Deliveries of this node that hold their keys, in no order. */
+    /** The messages of local deliveries that lock their keys, in no particular order. */
     List<Message> heldHere() {
         List<Message> messages = new ArrayList<>();
         asleep.forEach(hold -> messages.add(hold.message()));
@@ -288,12 +292,15 @@ final class Backlog {
         return messages;
     }
 
-    /** Whether something waits that arrived before that. */
+    /** Whether any queued message arrived before {@code arrival}. */
     boolean hasOlder(long arrival) {
         return lines.values().stream().anyMatch(line -> line.oldest() < arrival);
     }
 
-    /** A delivery is over, or comes back; the line that it held, if the strategy has such. */
+    /**
+     * Removes a lock whose delivery has ended or returned. Returns the queue that it blocked, if
+     * any.
+     */
     @Nullable Line release(Hold hold) {
         Line line = hold.line;
         if (line != null) {
@@ -307,8 +314,8 @@ final class Backlog {
         return line;
     }
 
-    /** The first holder of a message has resumed it, so that its delivery goes on as before. */
-    @SuppressWarnings("ReferenceEquality") // the very piece that came back last
+    /** The offering member has resumed the delivery, so its lock blocks the key again. */
+    @SuppressWarnings("ReferenceEquality") // only the entry that returned last counts
     void resumed(Pending pending) {
         Hold hold = pending.hold();
         if (hold == null || hold.isOver() || hold.back != pending) {
@@ -318,7 +325,7 @@ final class Backlog {
         lay(hold);
     }
 
-    /** A delivery that began elsewhere, or under other rules, holds its key as one of here does. */
+    /** Applies the lock of a delivery that began on another node or under another policy. */
     void lay(Hold hold) {
         if (regime.isKeyed()) {
             hold(lineOf(hold.message()), hold);
@@ -327,13 +334,16 @@ final class Backlog {
         }
     }
 
-    /** Whether the line is still one of this backlog. */
-    @SuppressWarnings("ReferenceEquality") // lines are told apart, not compared
+    /** Whether the queue still belongs to this backlog. */
+    @SuppressWarnings("ReferenceEquality") // compares by identity
     boolean has(Line line) {
         return lines.get(line.key()) == line;
     }
 
-    /** Other rules from now on; true if they laid the lines anew, so that all may go on. */
+    /**
+     * Switches to another policy; true if that rebuilt the queues, which must then all be
+     * dispatched.
+     */
     boolean follow(Regime next) {
         boolean anew = !next.choosesLike(regime);
         if (anew) {
@@ -343,7 +353,9 @@ final class Backlog {
         return anew;
     }
 
-    /** All messages in other lines, in order of arrival, and those given back before the others. */
+    /**
+     * Redistributes all messages over new queues in order of arrival, with returned messages first.
+     */
     private void lay(Regime next) {
         Collection<Line> before = List.copyOf(lines.values());
         List<Pending> returned = new ArrayList<>();
@@ -382,7 +394,10 @@ final class Backlog {
         }
     }
 
-    /** After any change to a line: its position depends on its first message and its holds. */
+    /**
+     * Updates the heaps after any change to a queue: its position depends on its head and its
+     * locks.
+     */
     private void link(Line line) {
         Pending first = line.peek();
         if (first != null) {
@@ -402,7 +417,7 @@ final class Backlog {
         }
     }
 
-    /** Written by the owner alone, without a locked instruction. */
+    /** Only the owner shard writes, so no locked instruction is needed. */
     private static void add(AtomicInteger count, int n) {
         count.setOpaque(count.getPlain() + n);
     }

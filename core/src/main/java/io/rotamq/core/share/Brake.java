@@ -1,16 +1,16 @@
 package io.rotamq.core.share;
 
 /**
- * Slows the publishers that feed what is behind – a group, or one routing key of it – until it is
- * relieved. Put on and let go by the group's owner, and put on by any shard for a group; read by
- * all.
+ * The back-pressure state of a group, or of one of its routing keys: while it is on, the publishers
+ * that feed it are slowed. The group's owner shard switches it on and off, any shard may switch on
+ * that of a whole group, and all shards read it.
  */
 public final class Brake {
     private volatile boolean on;
     private volatile boolean refusing;
     private volatile boolean spent;
 
-    /** Owner shard only: since when it is on, in milliseconds; 0 if it is not. */
+    /** When it was switched on, in milliseconds; 0 while it is off. Owner shard only. */
     private long since;
 
     /** Whether publishers are being slowed. */
@@ -18,12 +18,15 @@ public final class Brake {
         return on;
     }
 
-    /** Whether publishers are refused instead. */
+    /** Whether publishes are refused rather than slowed. */
     boolean isRefusing() {
         return refusing;
     }
 
-    /** Whether slowing did not help in time: until relieved, the oldest are dropped. */
+    /**
+     * Whether slowing did not help within the time limit, so that the oldest messages are dropped
+     * instead.
+     */
     boolean isSpent() {
         return spent;
     }
@@ -36,19 +39,19 @@ public final class Brake {
         refusing = true;
     }
 
-    /** Owner shard: the time of slowing runs from now on. */
+    /** Starts the time limit, if it is on and the limit is not running yet. Owner shard only. */
     void starts(long now) {
         if (on && since == 0) {
             since = Math.max(1, now);
         }
     }
 
-    /** Owner shard: whether it was on for so long. */
+    /** Whether it has been on for at least {@code limit} milliseconds. Owner shard only. */
     boolean isOnFor(long limit, long now) {
         return on && since != 0 && now - since >= limit;
     }
 
-    /** Owner shard: lets publishers go; true if they were being slowed. */
+    /** Switches it off; true if publishers were being slowed. Owner shard only. */
     boolean letGo() {
         boolean was = on;
         if (!was && !refusing) {

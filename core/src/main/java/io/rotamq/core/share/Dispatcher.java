@@ -14,8 +14,9 @@ import io.rotamq.core.trace.hook.GroupTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a published message to one member of a group, on the shard that received it: the fast path.
- * What nobody can take now goes to the group's owner ({@link GroupOwner}). One per shard.
+ * The fast path of a shared subscription: dispatches a message to one member, on the shard that
+ * received the publish. A message that no member can take now goes to the backlog on the group's
+ * owner shard ({@link GroupOwner}). There is one per shard.
  */
 public final class Dispatcher {
     private final GroupPort port;
@@ -25,7 +26,7 @@ public final class Dispatcher {
     private @Nullable Claim claim;
 
     /**
-     * @param seed of the chance that strategies draw from, another one on each shard
+     * @param seed for the strategies' random choices; different on each shard
      */
     public Dispatcher(GroupPort port, Meter meter, MemoryBudget memory, long seed) {
         this.port = port;
@@ -51,10 +52,10 @@ public final class Dispatcher {
     }
 
     /**
-     * Gives the message to a member or to the group's backlog, or counts its loss.
+     * Dispatches the message to a member, adds it to the backlog, or counts it as dropped.
      *
-     * @param keep what keeps it in the store for the group; null for nothing
-     * @return what the publisher is to be slowed by until it is let go; null for nothing
+     * @param keep the group's reference to the stored message; null if it is not stored
+     * @return the back-pressure that the publisher must wait for; null if there is none
      */
     public @Nullable Brake publish(Group group, Message message, @Nullable Keep keep) {
         Regime regime = group.regime();
@@ -73,15 +74,15 @@ public final class Dispatcher {
         return null;
     }
 
-    /** Asks a group's strategy for a message that was published just now. */
+    /** Runs the group's strategy for a newly published message. */
     @Nullable Member choose(Group group, Message message) {
         return choose(group, group.regime(), message, null);
     }
 
     /**
-     * Asks a group's strategy; the claim tells the rest.
+     * Runs the group's strategy. {@link #claim} then has the details of the attempt.
      *
-     * @param from the line that the message waits in; null if it was published just now
+     * @param from the message's backlog queue; null if it was just published
      */
     @Nullable Member choose(Group group, Regime regime, Message message, @Nullable Line from) {
         Claim attempt = claim == null ? new Claim(message, seed) : claim;
@@ -108,7 +109,10 @@ public final class Dispatcher {
         return Member.of(chosen);
     }
 
-    /** The member chosen last is not to have the message after all. */
+    /**
+     * Returns the credit claimed from the member chosen last, which does not get the message after
+     * all.
+     */
     void withdraw(Member member, Message message) {
         long epoch = claim().epoch();
         if (epoch >= 0 && claim().grant().qosOf(message) > 0) {
@@ -136,7 +140,7 @@ public final class Dispatcher {
         return null;
     }
 
-    /** Why a message that nobody took need not wait; null if it may. */
+    /** The reason to drop a message that no member took; null if it can wait in the backlog. */
     @Nullable DropReason hopeless(Group group, Message message) {
         return hopeless(group, message, claim());
     }
@@ -165,7 +169,8 @@ public final class Dispatcher {
             return null;
         }
         if (message.qos() > 0 || (regime.hasLanes() && group.pending(0) == 0)) {
-            // It will be acknowledged, or it only passes through the owner.
+            // Charged even beyond the budget: it will be acknowledged, or only passes through the
+            // owner shard.
             memory.charge(Pending.cost(message));
         } else if (!memory.reserve(Pending.cost(message))) {
             group.dropMessage(DropReason.MEMORY, meter, message, null, message.topic());
@@ -180,7 +185,7 @@ public final class Dispatcher {
         boolean slows = limits.overflow() == Overflow.SLOW;
         Brake brake = group.brake();
         if (slows && !brake.isSpent() && group.watermarks.isAboveHigh(limits, memory)) {
-            // Before the post, so that the owner sees it when it has drained this very message.
+            // Before the post, so that the owner shard sees it once it has dispatched this message.
             brake.putOn();
         }
         port.enqueue(group, message, keep);

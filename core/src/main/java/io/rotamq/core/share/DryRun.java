@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a group would do with a message now.
  *
- * @param random whether the strategy drew lots, so that the verdict is one of several
+ * @param random whether the strategy chose at random, so that this is one of several possible
+ *     results
  * @param blocked whether the message would queue behind earlier ones
  * @param drop null unless it would be dropped
  */

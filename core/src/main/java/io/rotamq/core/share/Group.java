@@ -24,13 +24,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shared subscription: (share name, topic filter), its members, and how much of it waits. One
- * of the few pieces of memory that shards share: the roster is an immutable snapshot replaced under
- * the group's monitor, the counts are atomic words. The backlog alone belongs to the owner shard.
+ * One shared subscription, identified by share name and topic filter. It is one of the few objects
+ * that shards share: the policy and the roster are immutable snapshots replaced under the group's
+ * monitor, and the counts are atomic. Only the backlog belongs to the owner shard.
  *
- * <p>Order [MQTT-4.6.0-5]: a publisher's shard raises {@link #pending} before it posts a message to
- * the owner, and the owner lowers it after it has posted that message to the member's shard; while
- * anything is pending every publish takes the way through the owner. So two messages of one
+ * <p>Order [MQTT-4.6.0-5]: a publisher's shard increments {@link #pending()} before it posts a
+ * message to the owner shard, which decrements it after posting that message to the member's shard.
+ * While anything is pending, every publish goes through the owner shard. So two messages of one
  * publisher never overtake each other on their way to one member.
  */
 public final class Group implements LogSubject {
@@ -38,43 +38,43 @@ public final class Group implements LogSubject {
     private final TopicFilter filter;
     private final int owner;
 
-    /** Replaced under the monitor when the rules change, or the node that keeps the lanes. */
+    /** Replaced under the monitor when the settings or the owner of the key queues change. */
     private volatile Regime regime;
 
-    /** Lanes that another node keeps, should the rules want any; under the monitor. */
+    /** Stands for the other node that owns the key queues, if any. Guarded by the monitor. */
     private @Nullable Member lanes;
 
-    /** Null on a node that is alone. */
+    /** Null on a standalone node. */
     private final @Nullable LaneKeeper keeper;
 
     private final String identity;
 
-    /** Members whose sessions are durable: with one of them, what the group is owed is stored. */
+    /** The number of members with durable sessions. While there is one, the backlog is stored. */
     private volatile int durableMembers;
 
     private volatile Roster roster = Roster.EMPTY;
     private volatile boolean ended;
 
-    /** Given to members so far; under the monitor. */
+    /** The last position given to a local member. Guarded by the group's monitor. */
     private long places;
 
-    /** Messages of QoS 1 and 2 that are under way to the backlog, in it, or being placed. */
+    /** QoS 1 and 2 messages. */
     private final AtomicInteger pending = new AtomicInteger();
 
-    /** The same for QoS 0. */
+    /** QoS 0 messages. */
     private final AtomicInteger pendingAtMostOnce = new AtomicInteger();
 
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    /** On while publishers are being slowed: put on by any shard above the high-water mark. */
+    /** Switched on by any shard that finds the backlog above its high-water mark. */
     private final Brake brake = new Brake();
 
-    /** Of routing keys whose lanes are long: kept by the owner, read by all; made when needed. */
+    /** Created on first use. Written by the owner shard, read by all. */
     private volatile @Nullable ConcurrentMap<Object, Brake> laneBrakes;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
-    /** Sessions that are about to give back what a lost connection had. */
+    /** The number of unmatched calls of {@link #awaitReturns}. */
     private final AtomicInteger returning = new AtomicInteger();
 
     private final Losses losses = new Losses();
@@ -105,7 +105,7 @@ public final class Group implements LogSubject {
         this.identity = "$share/" + shareName + "/" + filter;
     }
 
-    /** A new group; on one of several nodes {@code keeper} says which keeps its lanes. */
+    /** Creates a group. In a cluster, {@code keeper} decides which node owns its key queues. */
     public static Group begin(
             String shareName,
             TopicFilter filter,
@@ -151,8 +151,10 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Other rules from now on: the next message obeys. What waits is laid anew by the owner, who
-     * has to be asked to drain; false if nothing changed.
+     * Changes the settings from the next message on. The caller must request a drain, so that the
+     * owner shard rebuilds the backlog.
+     *
+     * @return false if nothing changed
      */
     public synchronized boolean regroup(GroupSettings settings) {
         Regime before = regime;
@@ -162,7 +164,7 @@ public final class Group implements LogSubject {
         Regime next = before.next(settings, lanes);
         LaneKeeper asked = next.hasLanes() && !before.hasLanes() ? keeper : null;
         if (asked != null) {
-            // It gives nothing out until it is known which node keeps its lanes.
+            // Nothing is dispatched until it is known which node owns the key queues.
             awaitReturns();
         }
         follow(next);
@@ -173,10 +175,9 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Another node keeps the lanes from now on, or this one does; the owner has to be asked to
-     * drain.
+     * Sets the node that owns the key queues. The caller must request a drain.
      *
-     * @param elsewhere the lanes there, as a member that everything goes to; null: they are here
+     * @param elsewhere a member that forwards every message to that node; null for this node
      */
     public synchronized void lanesAt(@Nullable Member elsewhere) {
         lanes = elsewhere;
@@ -186,7 +187,7 @@ public final class Group implements LogSubject {
         }
     }
 
-    /** The node is being stopped: all that waits goes to the backlog of another one. */
+    /** Forwards the whole backlog to another node, because this one is shutting down. */
     public synchronized void evacuateTo(Member backlogElsewhere) {
         follow(new Regime(regime.settings(), new Elsewhere(backlogElsewhere), backlogElsewhere));
     }
@@ -198,19 +199,20 @@ public final class Group implements LogSubject {
             next.strategy().rosterChanges(Roster.EMPTY, roster);
         }
         regime = next;
-        // Who has a turn may have changed, and what shards know of owners is told by the roster.
+        // The rotation may have changed, and a new roster invalidates the shards' cached hash
+        // owners.
         replace(roster.refreshed());
         if (!same) {
             before.strategy().retire();
         }
     }
 
-    /** Whether its rules want order by key, wherever its lanes are. */
+    /** Whether the group orders by key, whichever node owns the key queues. */
     public boolean hasLanes() {
         return regime.hasLanes();
     }
 
-    /** The node that keeps its lanes; null if that is this one, or it has none. */
+    /** The other node that owns the key queues; null if this node does, or there are none. */
     public @Nullable String laneNode() {
         Member there = regime.lanes();
         return there == null ? null : there.recipient().node();
@@ -221,21 +223,24 @@ public final class Group implements LogSubject {
         return strategy().hasAffinity();
     }
 
-    /** Whether a successor may get nothing before it has what its predecessor did not finish. */
+    /**
+     * Whether a lost member's messages must be returned before its successor gets newer ones. Key
+     * locks make that unnecessary.
+     */
     public boolean hasSuccession() {
         Regime now = regime;
         return now.strategy().hasAffinity() && !now.isKeyed();
     }
 
     /**
-     * From now on nothing is given out, until the owner has what a session gives back: raised
-     * before the session looks absent, so that nobody can turn to its successor and not see this.
+     * Pauses dispatch until a matching {@link GroupOwner#returned}. A session calls this before it
+     * appears offline, so any shard that chooses its successor also sees the pause.
      */
     public void awaitReturns() {
         returning.incrementAndGet();
     }
 
-    /** By the owner, when it has what was announced. */
+    /** Ends one pause. Owner shard only. */
     void returned() {
         returning.decrementAndGet();
     }
@@ -244,7 +249,10 @@ public final class Group implements LogSubject {
         return returning.get() > 0;
     }
 
-    /** Messages that wait, of any QoS. */
+    /**
+     * The number of messages that are on their way to the backlog, in it, or being dispatched from
+     * it.
+     */
     public int pending() {
         return pending.get() + pendingAtMostOnce.get();
     }
@@ -272,7 +280,7 @@ public final class Group implements LogSubject {
         pendingBytes.addAndGet(-message.size());
     }
 
-    /** Whether its backlog takes a message without dropping another. */
+    /** Whether the backlog can take the message without dropping another. */
     public boolean hasRoomFor(Message message) {
         return !isFull()
                 && pendingBytes.get() + message.size() <= settings().backlog().maximumBytes();
@@ -288,24 +296,24 @@ public final class Group implements LogSubject {
         return brake.isOn();
     }
 
-    /** What slows publishers that feed the group. */
+    /** The back-pressure on all publishers that feed the group. */
     public Brake brake() {
         return brake;
     }
 
-    /** Whether some routing key has a brake of its own. */
+    /** Whether any routing key has back-pressure. */
     boolean hasLaneBrakes() {
         Map<Object, Brake> brakes = laneBrakes;
         return brakes != null && !brakes.isEmpty();
     }
 
-    /** What slows or refuses publishers of this lane alone; null for nothing. */
+    /** The back-pressure of one routing key; null if there is none. */
     @Nullable Brake laneBrake(Object lane) {
         Map<Object, Brake> brakes = laneBrakes;
         return brakes == null ? null : brakes.get(lane);
     }
 
-    /** By the owner. */
+    /** Owner shard only. */
     ConcurrentMap<Object, Brake> laneBrakes() {
         ConcurrentMap<Object, Brake> brakes = laneBrakes;
         if (brakes == null) {
@@ -315,38 +323,40 @@ public final class Group implements LogSubject {
         return brakes;
     }
 
-    /** True for the first who asks since the owner last began to drain. */
+    /** Requests a drain; true if the caller must post it, because none is pending. */
     public boolean requestsDrain() {
         backlog.creditReturned = true;
         return !drainRequested.get() && drainRequested.compareAndSet(false, true);
     }
 
-    /** By the owner, before it looks at the backlog. */
+    /** Called by the owner shard before it reads the backlog. */
     public void drainBegins() {
         drainRequested.set(false);
     }
 
-    /** Whether the last session left: such a group stores nothing and is never joined again. */
+    /**
+     * Whether the last member has left. An ended group stores nothing and is never joined again.
+     */
     public boolean hasEnded() {
         return ended;
     }
 
-    /** Whether the rules allow another member of that name. */
+    /** Whether the member limit allows this client to join. */
     public synchronized boolean hasPlaceFor(String clientId) {
         return !isComplete() || others(clientId) < regime.mostMembers();
     }
 
-    /** Whether it has all members that its rules allow. */
+    /** Whether the group has reached its member limit. */
     public boolean isComplete() {
         return roster.size() >= regime.mostMembers();
     }
 
-    /** Takes in a member, whatever its rules say. */
+    /** Adds a local member without checking the member limit. */
     public synchronized void join(Member member) {
         admit(member, ++places);
     }
 
-    /** The session of the same client on another node is about to go, if it is not gone yet. */
+    /** Does not count the same client's session on another node, which is about to end. */
     private int others(String clientId) {
         int others = 0;
         for (int i = 0; i < roster.size(); i++) {
@@ -357,8 +367,8 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Takes in a member of another node, whatever the rules: that node has asked them. It stands
-     * behind those which have that place or follow it at once.
+     * Adds a member at the first free position from {@code place} on. The member limit is not
+     * checked, since the member's own node has done that.
      */
     public synchronized void admit(Member member, long place) {
         long free = place;
@@ -377,26 +387,28 @@ public final class Group implements LogSubject {
         durableMembers += more;
     }
 
-    /** Whether its messages of QoS 1 and 2 survive the process. */
+    /** Whether its QoS 1 and 2 messages are stored, and so survive a restart. */
     public boolean isDurable() {
         return durableMembers > 0;
     }
 
-    /** A delivery of the group was found in the store: its routing key is held by it. */
+    /**
+     * Locks the routing key of a recovered delivery; null unless this node orders the group by key.
+     */
     public @Nullable Hold restoreHold(Message message) {
         return backlog.regime().isKeyed()
                 ? backlog.hold(backlog.lineOf(message), this, message)
                 : null;
     }
 
-    /** One who has left, and has deliveries that it was sent before. */
+    /** A stand-in for a member that has left but still has deliveries. */
     public Member former(Recipient recipient, Grant grant) {
         Member member = new Member(this, recipient, grant);
         member.leave();
         return member;
     }
 
-    /** Takes the member out of the rotation; true if it was the last session of the group. */
+    /** Removes the member; true if it was the last, which ends the group. */
     public synchronized boolean leave(Member member) {
         member.leave();
         if (member.recipient().isDurable()) {
@@ -410,24 +422,24 @@ public final class Group implements LogSubject {
         return ended;
     }
 
-    /** A member's connection came or went. */
+    /** Updates the rotation after a member has connected or disconnected. */
     public synchronized void refresh(Member member) {
         replace(roster.refreshed(member));
     }
 
-    /** What decides who has a turn changed for all members. */
+    /** Recomputes the rotation for all members. */
     public synchronized void refresh() {
         replace(roster.refreshed());
     }
 
-    /** A member subscribes again, on other terms. */
+    /** Replaces the options of a member that has subscribed again. */
     public synchronized void renew(Member member, Grant grant, KeyFilter keys) {
         member.grant(grant);
         member.keys(keys);
         replace(roster.renewed());
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same roster says: no change
+    @SuppressWarnings("ReferenceEquality") // the same instance means no change
     private void replace(Roster next) {
         if (next != roster) {
             strategy().rosterChanges(roster, next);
@@ -435,21 +447,18 @@ public final class Group implements LogSubject {
         }
     }
 
-    /** Counts a message of the group that is lost, here and in the meter of the calling shard. */
+    /** Counts a dropped message, for the group and in the calling shard's meter. */
     public void drop(DropReason reason, Meter meter) {
         drop(reason, meter, null);
     }
 
-    /** The same, with the topic or another detail for the log. */
+    /** Counts a dropped message, with its topic or another detail for the log. */
     public void drop(DropReason reason, Meter meter, @Nullable Object detail) {
         losses.count(reason);
         meter.drop(reason, 1, this, detail);
     }
 
-    /**
-     * The same for a message that is at hand, so that traces show it; {@code client} is its
-     * recipient.
-     */
+    /** Counts a dropped message and shows it in traces; {@code client} is its recipient, if any. */
     public void dropMessage(
             DropReason reason,
             Meter meter,
@@ -465,7 +474,10 @@ public final class Group implements LogSubject {
         fields.accept("group", identity);
     }
 
-    /** Counts a publish that was refused for the sake of this group; the node counts it once. */
+    /**
+     * Counts a publish that was refused because of this group. The caller counts it once for the
+     * node.
+     */
     public void countRefusal(DropReason reason) {
         losses.count(reason);
     }
@@ -479,7 +491,7 @@ public final class Group implements LogSubject {
         return sum;
     }
 
-    /** The group as it is about now; any thread. */
+    /** The group's approximate current state; any thread. */
     public GroupSnapshot snapshot() {
         return GroupSnapshot.of(this, losses);
     }

@@ -19,9 +19,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backlogs of the groups that one shard owns: takes what nobody could take, lets it wait in its
- * line, and serves the lines in order of arrival when a member can take work, when a routing key is
- * free again, or when the members or the rules of the group have changed.
+ * Runs the backlogs of the groups that one shard owns. It queues the messages that no member could
+ * take, and dispatches them in order of arrival when a member has credit again, a key is unlocked,
+ * or a group's members or settings change.
  */
 public final class GroupOwner {
     private final GroupPort port;
@@ -43,10 +43,10 @@ public final class GroupOwner {
     }
 
     /**
-     * A message that nobody could take when it was published, or one of a group whose messages all
-     * come this way; already counted as pending.
+     * Dispatches or queues a message that could not take the fast path. It is already counted as
+     * pending.
      *
-     * @param keep what keeps it in the store; null for nothing
+     * @param keep the group's reference to the stored message; null if it is not stored
      */
     public void enqueue(Group group, Message message, @Nullable Keep keep) {
         Pending pending = Pending.fresh(message, keep);
@@ -87,7 +87,10 @@ public final class GroupOwner {
         bound(group, line);
     }
 
-    /** Messages that a member did not finish, already counted as pending: they come first. */
+    /**
+     * Requeues messages that a member did not complete, ahead of the others. They are already
+     * counted as pending.
+     */
     public void takeBack(Group group, List<Pending> returned) {
         meter.add(Counter.SHARED_REDISPATCHED, returned.size());
         Backlog backlog = current(group);
@@ -105,7 +108,7 @@ public final class GroupOwner {
                 backlog.addReturned(line, pending);
                 backlog.hang(line, ready);
             } else {
-                // Its first holder is back already.
+                // The offering member has already resumed it, so no drop is counted.
                 accounts.discard(group, pending, DropReason.EXPIRED);
             }
         }
@@ -120,9 +123,8 @@ public final class GroupOwner {
     }
 
     /**
-     * A delivery that held a routing key is over. At once if nothing follows from it; else false,
-     * and {@link #release} has to be called later: what follows may be a delivery to the very
-     * session that is at work now.
+     * Releases a key lock if that needs no dispatch. Otherwise returns false, and the caller must
+     * call {@link #release} later: the next message might go to the very session that is calling.
      */
     public boolean releases(Hold hold) {
         Line line = hold.line;
@@ -133,17 +135,17 @@ public final class GroupOwner {
         return true;
     }
 
-    /** Routing keys that deliveries on several nodes hold. */
+    /** The operations on key locks that span nodes. */
     public KeyHolds keyHolds() {
         return keyHolds;
     }
 
-    /** Whether it is giving out a message: what follows from that has to wait. */
+    /** Whether a dispatch is in progress, so that calls which may dispatch must be deferred. */
     public boolean isBusy() {
         return placement.isBusy();
     }
 
-    /** A delivery that held a routing key is over: the next message of the key may go. */
+    /** Releases the key lock of an ended delivery, and dispatches the key's next message. */
     public void release(Hold hold) {
         Group group = hold.group();
         Line line = letGo(hold);
@@ -167,7 +169,7 @@ public final class GroupOwner {
         return line;
     }
 
-    /** The members changed, or some of them may be able to take work: all lines are tried. */
+    /** Tries to dispatch every queue, after the members or their credit have changed. */
     public void drain(Group group) {
         if (group.hasEnded()) {
             end(group);
@@ -178,14 +180,15 @@ public final class GroupOwner {
         settle(group);
     }
 
-    /** A session has given back what it announced ({@link Group#awaitReturns}). */
+    /** Ends a pause begun by {@link Group#awaitReturns}, and dispatches again. */
     public void returned(Group group) {
         group.returned();
         drain(group);
     }
 
     /**
-     * A member may be able to take work: the lines that wait for it, and one that anybody may have.
+     * A member has credit again: dispatches the queues that wait for it, then those that wait for
+     * any member.
      */
     public void serve(Member member) {
         Group group = member.group();
@@ -204,7 +207,7 @@ public final class GroupOwner {
         placement.serve(group, group.backlog.unowned(false));
     }
 
-    /** The last session has left: what waits is dropped. */
+    /** The last member has left: drops the backlog. */
     public void end(Group group) {
         Backlog backlog = group.backlog;
         for (Line line = backlog.oldest(); line != null; line = backlog.oldest()) {
@@ -238,7 +241,10 @@ public final class GroupOwner {
         return !backlog.isEmpty();
     }
 
-    /** Drops what expired and ends the slowing of publishers when its time is over. */
+    /**
+     * Requeues due retries, drops expired messages, and ends back-pressure that has reached its
+     * time limit.
+     */
     public void tick() {
         for (Group group : new ArrayList<>(waiting)) {
             retries.tick(group);
@@ -267,13 +273,13 @@ public final class GroupOwner {
         waiting().forEach(retries::tick);
     }
 
-    /** Groups of this shard that hold messages. */
+    /** The groups of this shard that have a backlog. */
     public List<Group> waiting() {
         return List.copyOf(waiting);
     }
 
-    /** The backlog, laid by the rules of this moment. */
-    @SuppressWarnings("ReferenceEquality") // the same rules say: nothing to do
+    /** The group's backlog, rebuilt first if the policy has changed. */
+    @SuppressWarnings("ReferenceEquality") // the same instance means no change
     Backlog current(Group group) {
         Backlog backlog = group.backlog;
         Regime regime = group.regime();
@@ -295,7 +301,7 @@ public final class GroupOwner {
         settle(group);
     }
 
-    /** Takes out what expired, and what its first holder has resumed. */
+    /** Removes expired entries, and those that the offering member has resumed. */
     private void purge(Group group) {
         Backlog backlog = group.backlog;
         for (Line line : backlog.all()) {

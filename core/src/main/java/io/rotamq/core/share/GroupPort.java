@@ -7,18 +7,18 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
-/** What dispatching needs of the shard it runs on. */
+/** What dispatching needs from the shard that it runs on. */
 public interface GroupPort {
     /** Milliseconds of the core's clock. */
     long now();
 
     /**
-     * Sends a message to the shard of the member, behind everything that was sent there before.
+     * Posts a message to the member's shard, behind everything posted there before.
      *
-     * @param grant of the member when it was chosen
-     * @param epoch window epoch of the credit claimed, or {@link Claim#KEPT}
-     * @param hold what the delivery holds until it is over; null for nothing
-     * @param keep what keeps the message in the store; null for nothing
+     * @param grant the member's grant when it was chosen
+     * @param epoch the window epoch of the claimed credit, or {@link Claim#KEPT}
+     * @param hold the lock on its routing key; null if there is none
+     * @param keep its reference to the stored message; null if it is not stored
      */
     void deliver(
             Member member,
@@ -28,13 +28,15 @@ public interface GroupPort {
             @Nullable Hold hold,
             @Nullable Keep keep);
 
-    /** Gives back the credit that was claimed for a message which is not sent after all. */
+    /** Returns the credit that was claimed for a message which is not sent after all. */
     void unclaim(Member member, long epoch);
 
-    /** What kept a message for a group is not needed any more: it is lost or done with. */
+    /** Deletes the store reference of a message that was dropped or completed. */
     default void drop(@Nullable Keep keep) {}
 
-    /** A routing key is free that a delivery here held; another node keeps its lane. */
+    /**
+     * Tells the node that owns the group's key queues that a local delivery has released its key.
+     */
     default void freed(Group group, long identity) {}
 
     /** Where the shard publishes dead letters; by default they have no subscribers. */
@@ -42,12 +44,12 @@ public interface GroupPort {
         return (_, _, done) -> done.accept(DeadLetterSink.Outcome.UNMATCHED);
     }
 
-    /** Sends a message to the group's owner, for its backlog. */
+    /** Posts a message to the group's owner shard, for its backlog. */
     void enqueue(Group group, Message message, @Nullable Keep keep);
 
-    /** Tells the holder of an offered delivery that another member has it now. */
+    /** Tells the session that offered a delivery that another member has taken it. */
     void taken(Offer offer);
 
-    /** Tells every shard that publishers need not be slowed by this brake any more. */
+    /** Tells every shard to resume the publishers that this back-pressure slowed. */
     void relieved(Brake brake);
 }

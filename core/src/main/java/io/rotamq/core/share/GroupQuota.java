@@ -8,10 +8,12 @@ import io.rotamq.core.port.MemoryBudget;
  * slowed or refused, as the overflow policy says. Used by all shards.
  */
 final class GroupQuota {
-    /** Up to this fraction of the budget a backlog is small. */
+    /** A backlog may always use one part in this many of the budget. */
     private static final int SMALL = 16;
 
-    /** This fraction is granted to a group with an online member even when memory is exhausted. */
+    /**
+     * A group with an online member may use one part in this many, even when memory is exhausted.
+     */
     private static final int GUARANTEED = 64;
 
     private final Group group;
@@ -28,7 +30,7 @@ final class GroupQuota {
         if (!memory.isUnderPressure()) {
             return false;
         }
-        // Slowed at half of what is guaranteed, so that publishes under way are not refused.
+        // Slowed at half of the guaranteed amount, so that publishes already sent are not refused.
         return exceeds(percent, isOnline() ? 2 * GUARANTEED : SMALL, memory)
                 || held() > share / 100 * percent;
     }

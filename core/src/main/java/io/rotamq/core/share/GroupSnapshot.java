@@ -14,14 +14,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group as operators see it. Taken from any thread without a lock and without the help of a
- * shard: each figure is one that was true about now, and two of them may be a moment apart.
+ * A group as operators see it. Any thread can take one, without locks or the help of a shard, so
+ * its figures may be from slightly different moments.
  *
  * @param owner index of the shard that owns the backlog
- * @param cursor the turn that is next, for a strategy that has one for the whole group; else -1
- * @param next the client that is next, or active; null if that depends on the message
- * @param members in the order of their turns
- * @param drops messages that the group lost since it exists, for those reasons that occurred
+ * @param cursor the next index in the rotation, if the strategy has one cursor per group; else -1
+ * @param next the next or active client; null if that depends on the message
+ * @param members in rotation order
+ * @param drops the group's dropped messages since its creation, for each reason that occurred
  */
 public record GroupSnapshot(
         String shareName,
@@ -35,16 +35,15 @@ public record GroupSnapshot(
         Map<DropReason, Long> drops) {
 
     /**
-     * What waits because no member can take it.
+     * The group's backlog.
      *
-     * @param messages under way to the backlog, in it, or being placed
-     * @param bytes of those
-     * @param lines in which they wait: one, or one for each key, topic or publisher
-     * @param longestLine messages in the longest line since nothing waited
-     * @param keysInFlight routing keys of which a delivery is not finished, so that later messages
-     *     of them wait
+     * @param messages on their way to the backlog, in it, or being dispatched from it
+     * @param bytes the size of those messages
+     * @param lines the number of queues: one, or one per key, topic or publisher
+     * @param longestLine the greatest length of any queue since the backlog was last empty
+     * @param keysInFlight routing keys that are locked by an unfinished delivery
      * @param behind whether publishers are being slowed
-     * @param dropping whether the oldest are dropped because slowing did not help in time
+     * @param dropping whether the oldest messages are dropped because slowing did not help in time
      * @param retrying failed messages that wait for their next attempt
      */
     public record Waiting(
@@ -72,11 +71,12 @@ public record GroupSnapshot(
     /**
      * One member.
      *
-     * @param node that has the session; null for this one
+     * @param node the node that has the session; null for this one
      * @param shard index of the shard that owns the session; -1 on another node
-     * @param qos the highest at which it is sent messages
-     * @param keyFilters globs of the keys that it takes; empty: every key
-     * @param connection null while the client is away
+     * @param qos the granted QoS
+     * @param keepsTurn whether messages are queued for it while it is offline
+     * @param keyFilters globs of the keys that it accepts; empty for all keys
+     * @param connection null while the client is offline
      */
     public record MemberSnapshot(
             String clientId,
@@ -89,16 +89,16 @@ public record GroupSnapshot(
             Tally.Counts counts) {}
 
     /**
-     * The present connection of a member.
+     * A member's current connection.
      *
-     * @param window deliveries of QoS 1 and 2 that the client allows at a time
-     * @param used how many of them are taken, by this group or by other subscriptions
+     * @param window the number of QoS 1 and 2 deliveries that may be in flight
+     * @param used how many of them are in use, by this group or other subscriptions
      * @param socketFull whether the client does not read fast enough
      */
     public record ConnectionSnapshot(
             String remoteAddress, int window, int used, boolean socketFull) {}
 
-    /** Members that are connected. */
+    /** The number of connected members. */
     public int connected() {
         int connected = 0;
         for (MemberSnapshot member : members) {

@@ -4,31 +4,33 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One unfinished delivery's hold on its routing key: nothing else of the key is given out before it
- * ends. The session that has the delivery carries it and says when it is over; else its fields
- * belong to the shard that owns the group. Where another node keeps the lanes, it is told.
+ * An unfinished delivery's lock on its routing key: no other message of that key is dispatched
+ * until it ends. The session carries it with the delivery and reports the end, but its fields
+ * belong to the group's owner shard.
  *
- * <p>A delivery that is offered to the group may be resumed by its first holder at any moment
- * ({@link Offer}). Then the group finds an offer that is not open any more, and the same hold lies
- * on the key again, unless the session has said meanwhile that it is over.
+ * <p>A delivery that was offered to the group ({@link Offer}) can be resumed by its member at any
+ * moment. The group then finds the offer closed and applies the same lock again, unless the session
+ * has ended it meanwhile.
  */
 public final class Hold {
     private final Group group;
     private final Message message;
 
-    /** The line of its key, while the delivery is with a session. */
+    /** The queue that it blocks, while the delivery is with a session. */
     @Nullable Line line;
 
-    /** Its neighbour in that line: more than one only if a change of rules has merged keys. */
+    /**
+     * The next lock on the same queue. A queue has several only if a policy change has merged keys.
+     */
     @Nullable Hold next;
 
-    /** Whether the delivery is on another node, which says when it is over. */
+    /** Whether the delivery is on another node, which reports its end. */
     boolean away;
 
-    /** Whether no node knew of it when they were asked last. */
+    /** Whether no node reported it in the latest reconciliation. */
     boolean missing;
 
-    /** As what it came back to the group last, if it is there. */
+    /** The backlog entry of its returned delivery; null while a session has the delivery. */
     @Nullable Pending back;
 
     private boolean over;
@@ -46,7 +48,7 @@ public final class Hold {
         return message;
     }
 
-    /** By which nodes speak of it; 0 on a node that is alone. */
+    /** Its message's cluster-wide identity; 0 on a standalone node. */
     long identity() {
         return message.identity();
     }

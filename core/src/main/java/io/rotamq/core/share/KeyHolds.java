@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Routing keys across nodes: the node that keeps the lanes of a group knows by them which keys
- * deliveries on other nodes hold, and the others know which of their deliveries do. Both speak of a
- * delivery by the identity of its message. Owned by the shard that owns the groups.
+ * Key locks that span nodes. The node that owns a group's key queues tracks the locks of deliveries
+ * on all nodes, and every other node tracks those of its own deliveries. Both identify a delivery
+ * by its message's identity. Owned by the groups' owner shard.
  */
 public final class KeyHolds {
     private final GroupOwner owner;
@@ -17,17 +17,17 @@ public final class KeyHolds {
         this.owner = owner;
     }
 
-    /** What a delivery of this node is to carry if the lanes of its group are another node's. */
+    /** Creates the lock for a local delivery whose key queue is on another node. */
     public static Hold of(Group group, Message message) {
         return new Hold(group, message);
     }
 
-    /** A delivery to a session of this node begins that the lanes here did not give out. */
+    /** Registers the lock of a local delivery that was not dispatched from a local queue. */
     public void adopt(Hold hold) {
         Backlog backlog = hold.group().backlog;
         Hold before = backlog.find(hold.identity());
         if (before != null) {
-            // It came with its session from the node where it was.
+            // The delivery has migrated here with its session, and replaces the remote lock.
             before.over();
             backlog.release(before);
         }
@@ -35,27 +35,27 @@ public final class KeyHolds {
         backlog.adopted++;
     }
 
-    /** How many were {@linkplain #adopt adopted} so far. */
+    /** The number of locks {@linkplain #adopt adopted} so far. */
     public long adopted(Group group) {
         return group.backlog.adopted;
     }
 
     /**
-     * The lanes on another node have the message back, and need not be told that its delivery is
-     * over.
+     * The message has returned to the node that owns its queue, which needs no report of the lock's
+     * end.
      */
     public void surrender(Hold hold) {
         hold.away = true;
     }
 
-    /** A delivery goes on at another node, with its session: that node says when it is over. */
+    /** The delivery has migrated with its session to another node, which will report its end. */
     public void depart(Hold hold) {
         if (hold.isOver()) {
             return;
         }
         Backlog backlog = hold.group().backlog;
         if (hold.back != null) {
-            // It was offered to the group, and taken back when the session was packed.
+            // It was offered to the group, and the session's snapshot cancelled the offer.
             backlog.resumed(hold.back);
         }
         if (backlog.find(hold.identity()) == hold) {
@@ -66,7 +66,7 @@ public final class KeyHolds {
         }
     }
 
-    /** Another node says that a delivery is over; false if none such holds a key here. */
+    /** Another node reports the end of a delivery; false if it has no lock here. */
     public boolean end(Group group, long identity) {
         Hold hold = group.backlog.find(identity);
         if (hold == null) {
@@ -76,17 +76,17 @@ public final class KeyHolds {
         return true;
     }
 
-    /** Whether the delivery of that message holds a key here. */
+    /** Whether that message's delivery locks a local queue. */
     public boolean isHeld(Group group, long identity) {
         return owner.current(group).find(identity) != null;
     }
 
-    /** Deliveries to sessions of this node that hold their keys, in no order. */
+    /** The messages of local deliveries that lock their keys, in no particular order. */
     public List<Message> here(Group group) {
         return group.backlog.heldHere();
     }
 
-    /** A delivery on another node holds a key of the lanes that are kept here from now on. */
+    /** Locks a local queue for a delivery on another node. */
     public void add(Group group, Message message) {
         Backlog backlog = owner.current(group);
         if (backlog.find(message.identity()) == null) {
@@ -96,18 +96,18 @@ public final class KeyHolds {
         }
     }
 
-    /** Deliveries on other nodes that hold a key here. */
+    /** The locks on local queues whose deliveries are on other nodes. */
     public List<Hold> away(Group group) {
         return group.backlog.away();
     }
 
     /**
-     * Frees keys that no node holds any more, of which this one was not told. A session that moves
-     * may be missed by all for a moment: so only what was missing the time before as well.
+     * Releases remote locks whose end was never reported. A migrating session can briefly be missed
+     * by every node, so a lock is released only when it is missing twice in a row.
      *
-     * @param asked those that were there when the others were asked
-     * @param held identities of all deliveries on other nodes that hold a key
-     * @return whether something is missing for the first time
+     * @param asked the remote locks that existed when the other nodes were asked
+     * @param held the identities of all deliveries that lock a key on other nodes
+     * @return whether a lock is missing for the first time
      */
     public boolean compare(Collection<Hold> asked, Set<Long> held) {
         boolean doubtful = false;
@@ -126,7 +126,7 @@ public final class KeyHolds {
         return doubtful;
     }
 
-    /** Whether something waits here that arrived before that. */
+    /** Whether any message in the group's backlog arrived before {@code arrival}. */
     public boolean hasOlder(Group group, long arrival) {
         return group.backlog.hasOlder(arrival);
     }

@@ -1,13 +1,13 @@
 package io.rotamq.core.share;
 
 /**
- * Decides which node of a cluster keeps the lanes of a group that keeps order by key: one at a time
- * for all nodes, so that of each key one message is given out at a time in the whole cluster.
+ * Decides which node owns the key queues of a {@code key_shared} group. There is one owner at a
+ * time, so that each key has at most one message in flight in the whole cluster.
  */
 public interface LaneKeeper {
     /**
-     * A group keeps order by key from now on. It gives nothing out until it is known where its
-     * lanes are: then {@link GroupOwner#returned} has to be called once. Any thread; must not wait.
+     * The group has begun to order by key, and is paused. Once the owner is known, {@link
+     * GroupOwner#returned} must be called exactly once. Called on any thread; must not block.
      */
     void attend(Group group);
 }

@@ -13,12 +13,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of a backlog that keep their order: first those that members gave back, oldest first,
- * then the others as they came. For {@code key_shared} it is the lane of a routing key, which the
- * deliveries under way hold. Owned by the shard that owns the group.
+ * The messages of a backlog that must stay in order: first those that members returned, oldest
+ * first, then the others in order of arrival. Under {@code key_shared} each routing key has one,
+ * which an unfinished delivery locks. Owned by the group's owner shard.
  */
 final class Line implements Claim.Queued {
-    /** The two heaps that a line can be in, by age. QoS 0 comes first, as it is evicted first. */
+    /**
+     * The two heaps that a queue can be in, both ordered by age. QoS 0 sorts first, so it is
+     * evicted first.
+     */
     enum Index implements IndexedHeap.Layout<Line> {
         ALL,
         READY;
@@ -55,21 +58,21 @@ final class Line implements Claim.Queued {
     private int allPosition = IndexedHeap.ABSENT;
     private int readyPosition = IndexedHeap.ABSENT;
 
-    /** Arrival of the first message when the line was put in its place by {@link Backlog}. */
+    /** The arrival number of its head when {@link Backlog} last positioned it. */
     long age;
 
-    /** The lines that it waits among: for an owner, or for anybody. */
+    /** The wait list that it is in: that of one member, or that for any member. */
     @Nullable IndexedHeap<Line> queue;
 
-    /** What slows those who publish to it; for lanes that have become long. */
+    /** The back-pressure on the publishers of its key; set while the queue is long. */
     @Nullable Brake brake;
 
     /** Delayed retries that its messages must not overtake. */
     int retries;
 
     /**
-     * @param atMostOnce whether it has only messages of QoS 0
-     * @param number tells apart lines of the same age
+     * @param atMostOnce whether it holds only QoS 0 messages
+     * @param number breaks ties between queues of the same age
      */
     Line(Object key, boolean atMostOnce, long number) {
         this.key = key;
@@ -90,8 +93,8 @@ final class Line implements Claim.Queued {
     }
 
     /**
-     * In a cluster what held its key comes first: it may have come with a session, later than those
-     * behind it.
+     * In a cluster, a message that had locked its key goes first: it may have migrated with a
+     * session, and so have a later arrival number than its successors.
      */
     private static int byTurn(Pending a, Pending b) {
         int held = Boolean.compare(heldInCluster(b), heldInCluster(a));
@@ -133,8 +136,8 @@ final class Line implements Claim.Queued {
     }
 
     /**
-     * When the oldest of all arrived, returned or not; before all if it was given out already,
-     * later than all if there is none.
+     * The arrival number of its oldest message: {@code Long.MIN_VALUE} if that had locked its key
+     * before, and {@code Long.MAX_VALUE} if the queue is empty.
      */
     long oldest() {
         Pending back = returned == null ? null : returned.peek();
@@ -155,7 +158,7 @@ final class Line implements Claim.Queued {
         return peek() == null;
     }
 
-    /** Takes out what a predicate says, in order. */
+    /** Removes the matching entries, and returns them in order. */
     List<Pending> removeAll(Predicate<Pending> goes) {
         List<Pending> removed = new ArrayList<>(0);
         take(returned, goes, removed);
@@ -171,7 +174,7 @@ final class Line implements Claim.Queued {
         }
     }
 
-    /** What members gave back, in no order. */
+    /** The entries that members returned, in no particular order. */
     List<Pending> returned() {
         return returned == null ? List.of() : List.copyOf(returned);
     }
@@ -184,12 +187,12 @@ final class Line implements Claim.Queued {
         return holds != null || retries > 0;
     }
 
-    /** Whether its first message may be given out. */
+    /** Whether it has a message that may be dispatched. */
     boolean isReady() {
         return !isHeld() && !isEmpty();
     }
 
-    /** Whether a message that arrives now may be given out at once. */
+    /** Whether it is empty and unlocked, so that a new message may be dispatched at once. */
     boolean isFree() {
         return !isHeld() && isEmpty();
     }
@@ -214,13 +217,13 @@ final class Line implements Claim.Queued {
         hold.next = null;
     }
 
-    @SuppressWarnings("ReferenceEquality") // queues are told apart, not compared
+    @SuppressWarnings("ReferenceEquality") // compares by identity
     @Override
     public boolean waitsIn(Object among) {
         return queue == among;
     }
 
-    /** The deliveries that hold it. */
+    /** The locks on it. */
     List<Hold> holds() {
         List<Hold> all = new ArrayList<>(1);
         for (Hold h = holds; h != null; h = h.next) {

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one group lost, by reason. Counted by the shards of publishers, members and
- * owner alike, and therefore with atomic steps: a loss is not what has to be fast. Most groups
- * never lose one and hold no counts.
+ * Counts one group's dropped messages by reason. Any shard may count, with atomic operations, since
+ * drops need not be fast. Most groups never drop a message, so the counters are created on first
+ * use.
  */
-@SuppressWarnings("EnumOrdinal") // indexes of an array that lives as long as the process
+@SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
 final class Losses {
     private static final DropReason[] REASONS = DropReason.values();
 
@@ -22,7 +22,7 @@ final class Losses {
         (array == null ? create() : array).getAndIncrement(reason.ordinal());
     }
 
-    /** Only reasons that occurred. */
+    /** The counts of the reasons that have occurred. */
     Map<DropReason, Long> byReason() {
         AtomicLongArray array = counts;
         if (array == null) {

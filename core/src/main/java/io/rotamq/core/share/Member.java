@@ -21,7 +21,7 @@ public final class Member extends Candidate {
     private volatile boolean left;
     private volatile long joined;
 
-    /** The lines of the group's backlog that wait for it; the group's owner shard only. */
+    /** The wait list of the backlog queues that wait for this member. Owner shard only. */
     private @Nullable IndexedHeap<Line> lines;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
@@ -31,7 +31,7 @@ public final class Member extends Candidate {
         this.group = group;
     }
 
-    /** What a strategy chose among is members. */
+    /** Every candidate in a group's roster is a member. */
     public static Member of(Candidate chosen) {
         return (Member) chosen;
     }
@@ -45,17 +45,17 @@ public final class Member extends Candidate {
         return tally;
     }
 
-    /** Revision at which other nodes could know of it first; 0 while that is not known. */
+    /** The registry revision at which other nodes could first see it; 0 while that is unknown. */
     public long joined() {
         return joined;
     }
 
-    /** Other nodes can know of it. */
+    /** Sets the registry revision at which other nodes could first see it. */
     public void joined(long revision) {
         joined = revision;
     }
 
-    /** By the group's owner: the lines that wait for this member. */
+    /** The wait list of the backlog queues that wait for this member. Owner shard only. */
     IndexedHeap<Line> lines() {
         IndexedHeap<Line> waiting = lines;
         if (waiting == null) {
@@ -78,12 +78,14 @@ public final class Member extends Candidate {
         return waiting != null && !waiting.isEmpty() && !line.waitsIn(waiting);
     }
 
-    /** True for the first who asks since the owner last began to serve the member's lines. */
+    /**
+     * Requests a drain of its wait list; true if the caller must post it, because none is pending.
+     */
     public boolean requestsDrain() {
         return !drainRequested.get() && drainRequested.compareAndSet(false, true);
     }
 
-    /** By the group's owner, before it looks at the lines. */
+    /** Called by the owner shard before it reads the wait list. */
     public void drainBegins() {
         drainRequested.set(false);
     }
@@ -103,12 +105,12 @@ public final class Member extends Candidate {
         return mayBeKeptFor() && recipient().isPersistent();
     }
 
-    /** Whether messages may have been kept for it while its client was away. */
+    /** Whether the group's policy queues messages for offline members. */
     public boolean mayBeKeptFor() {
         return group.settings().offlineMembers() == OfflineMembers.KEEP;
     }
 
-    /** Counts the loss of a message that the group chose this member for. */
+    /** Counts the drop of a message that was dispatched to this member. */
     public void drop(DropReason reason, Meter meter, Message message) {
         group.dropMessage(reason, meter, message, recipient().clientId(), message.topic());
     }

@@ -4,9 +4,9 @@ import io.rotamq.core.strategy.Recipient;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An unacknowledged QoS 1 delivery of a member that lost its connection, offered to the rest of the
- * group. Exactly one side gets it: the group's owner for another member, or the first holder when
- * its client comes back first. The state is one atomic word that both shards step on.
+ * An unacknowledged QoS 1 delivery of a disconnected member, offered to the rest of its group.
+ * Exactly one side wins, by compare-and-set: the group's owner shard takes it for another member,
+ * or the original session reclaims it when its client reconnects.
  */
 public final class Offer {
     private static final int OPEN = 0;
@@ -30,12 +30,15 @@ public final class Offer {
         return packetId;
     }
 
-    /** By the group's owner: the message goes to somebody else. */
+    /**
+     * Takes it for another member, or to drop it; false if it was reclaimed. Called by the owner
+     * shard.
+     */
     boolean take() {
         return state.compareAndSet(OPEN, TAKEN);
     }
 
-    /** By the holder's shard: its client is back and nobody else has the message. */
+    /** Cancels the offer; false if it was already taken. Called by the offering session's shard. */
     public boolean reclaim() {
         return state.compareAndSet(OPEN, RECLAIMED);
     }

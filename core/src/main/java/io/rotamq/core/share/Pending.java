@@ -6,12 +6,12 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that waits in a group's backlog.
+ * A message in a group's backlog.
  *
- * @param offer the member that holds it unacknowledged while its client is away, if any
- * @param hold of the delivery that did not finish, if it had one
- * @param keep what keeps it in the store, if anything: with an offer that of the member
- * @param failure set if it keeps failing and is to be delayed or given up
+ * @param offer set if an offline member still has it unacknowledged
+ * @param hold the key lock of its previous delivery, if any
+ * @param keep its store reference, if any; with an offer, that of the offering member
+ * @param failure set if it keeps failing, and is to be delayed or dead-lettered
  */
 public record Pending(
         Message message,
@@ -19,7 +19,7 @@ public record Pending(
         @Nullable Hold hold,
         @Nullable Keep keep,
         @Nullable Failure failure) {
-    /** With a line of its own, which a message with its own key has, and the key's text. */
+    /** Estimated bytes per entry, including the queue and the key text that a unique key needs. */
     static final int ENTRY = 256;
 
     /** A message that may be delivered at once. */
@@ -32,17 +32,17 @@ public record Pending(
         return new Pending(message, offer, hold, keep, latest);
     }
 
-    /** Bytes that a message takes while it waits here, itself included. */
+    /** The bytes charged for a message in a backlog, including the message itself. */
     public static long cost(Message message) {
         return message.size() + ENTRY;
     }
 
-    /** A message that no member has. */
+    /** An entry for a message that was never dispatched. */
     static Pending fresh(Message message, @Nullable Keep keep) {
         return new Pending(message, null, null, keep);
     }
 
-    /** Whether somebody may still take it; false when its first holder has resumed it. */
+    /** Whether it can still be dispatched; false once the offering member has resumed it. */
     boolean isOpen() {
         return offer == null || offer.isOpen();
     }

@@ -9,17 +9,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives messages of a backlog to members, and counts those that cannot be given to any. Works for
- * the shard that owns the group.
+ * Dispatches messages from a backlog's queues to members, and drops those that no member can ever
+ * take. Runs on the group's owner shard.
  */
 final class Placement {
-    /** What became of a message. */
+    /** The outcome of an attempt to dispatch one message. */
     enum Outcome {
-        /** A member has it, or its loss is counted. */
+        /** It has left the backlog: dispatched, dropped, or resumed by the offering member. */
         GONE,
-        /** Its owner is there but full. */
+        /** It must go to one particular member, which is connected but full. */
         AWAITS_OWNER,
-        /** Nobody can take it now, whoever it is. */
+        /** Any member may have it, but none can take it now. */
         AWAITS_ANYBODY
     }
 
@@ -37,8 +37,10 @@ final class Placement {
         this.throttle = throttle;
     }
 
-    /** Whether a message of that line is being given out: the line is looked at again then. */
-    @SuppressWarnings("ReferenceEquality") // lines are told apart, not compared
+    /**
+     * Whether a message of that queue is being dispatched; the queue is checked again afterwards.
+     */
+    @SuppressWarnings("ReferenceEquality") // compares by identity
     boolean isPlacing(Line line) {
         return placing == line;
     }
@@ -47,13 +49,16 @@ final class Placement {
         return placing != null;
     }
 
-    /** Serves lines of one queue, the oldest message first, until one of them stays in it. */
+    /**
+     * Dispatches the queues of a wait list, oldest message first, until one has to stay in the
+     * list.
+     */
     void serve(Group group, IndexedHeap<Line> queue) {
         while (!queue.isEmpty()) {
             Line line = queue.first();
             if (step(group, line)) {
                 if (line.isReady() && !line.waitsIn(queue)) {
-                    // Its key was held, and is free again: QoS 0 that is sent is done.
+                    // Its key was locked and released again at once, as happens at QoS 0.
                     group.backlog.hang(line, queue);
                 }
             } else if (line.waitsIn(queue)) {
@@ -62,7 +67,7 @@ final class Placement {
         }
     }
 
-    /** Serves one line that waits for nothing known. */
+    /** Dispatches one queue, which is in no wait list, for as long as members take its messages. */
     void serve(Group group, Line line) {
         boolean goesOn = true;
         while (goesOn && line.isReady()) {
@@ -70,7 +75,10 @@ final class Placement {
         }
     }
 
-    /** Gives out the first message of a line; else the line waits where it has to. */
+    /**
+     * Dispatches the head of a queue, or else moves the queue to the right wait list and returns
+     * false.
+     */
     private boolean step(Group group, Line line) {
         Pending first = Objects.requireNonNull(line.peek());
         Outcome outcome = place(group, line, first);
@@ -83,7 +91,7 @@ final class Placement {
         return false;
     }
 
-    /** Lets a line wait, after an attempt that failed. */
+    /** Moves a queue to the wait list that a failed attempt calls for. */
     void hang(Group group, Line line, Outcome outcome) {
         Backlog backlog = group.backlog;
         if (outcome == Outcome.AWAITS_OWNER) {
@@ -94,7 +102,7 @@ final class Placement {
         }
     }
 
-    /** Gives one message to a member if possible; it is in the line, or would be its only one. */
+    /** Tries to dispatch one message, which is the head of the queue or would be its only entry. */
     Outcome place(Group group, Line line, Pending next) {
         Message message = next.message();
         if (!next.isOpen() || message.isExpired(port.now())) {
@@ -106,7 +114,7 @@ final class Placement {
         }
         Member member = dispatcher.choose(group, group.backlog.regime(), message, line);
         if (group.isReturning()) {
-            // A member was lost at this very moment: first what it had.
+            // A member has just disconnected, and its messages must be dispatched first.
             if (member != null) {
                 dispatcher.withdraw(member, message);
             }
@@ -130,8 +138,8 @@ final class Placement {
     }
 
     /**
-     * What the delivery holds. A message that goes to lanes on another node, and was given out
-     * before, holds its key until they have it.
+     * The key lock for a new delivery, if any. A returned message that is forwarded to the owner of
+     * its key queue keeps its earlier lock until that node has it.
      */
     private static @Nullable Hold hold(Group group, Line line, Pending next, Member member) {
         Backlog backlog = group.backlog;
@@ -163,7 +171,7 @@ final class Placement {
                 accounts.told(next);
             }
         } else {
-            // Its first holder came back between the look and the grip.
+            // The offering member resumed it after the check in place().
             dispatcher.withdraw(member, message);
             backlog.resumed(next);
         }

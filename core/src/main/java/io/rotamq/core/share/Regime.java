@@ -8,15 +8,15 @@ import io.rotamq.core.strategy.Strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a group at one moment. Replaced as one piece, so that nobody sees the strategy of
- * one rule with the bounds of another.
+ * A group's settings and the strategy built from them. Replaced as a whole, so that no shard sees
+ * the strategy of one rule with the limits of another.
  *
- * @param lanes those of a {@code key_shared} group, if another node keeps them: as a member that
- *     everything goes to; else null
+ * @param lanes the member that forwards every message to another node, which owns the key queues or
+ *     takes over the backlog; otherwise null
  */
 record Regime(GroupSettings settings, Strategy strategy, @Nullable Member lanes) {
     /**
-     * @param elsewhere lanes on another node, should the group have such
+     * @param elsewhere stands for the other node that owns the key queues, if any
      */
     static Regime of(GroupSettings settings, @Nullable Member elsewhere) {
         Member lanes = hasLanes(settings) ? elsewhere : null;
@@ -24,8 +24,11 @@ record Regime(GroupSettings settings, Strategy strategy, @Nullable Member lanes)
         return new Regime(settings, strategy, lanes);
     }
 
-    /** The same strategy goes on if the choice is the same, and who makes it. */
-    @SuppressWarnings("ReferenceEquality") // lanes are told apart, not compared
+    /**
+     * Keeps the strategy, and so its state, if its settings and the owner of the key queues are
+     * unchanged.
+     */
+    @SuppressWarnings("ReferenceEquality") // compares by identity
     Regime next(GroupSettings changed, @Nullable Member elsewhere) {
         Member there = hasLanes(changed) ? elsewhere : null;
         boolean same = changed.choice().equals(settings.choice()) && there == lanes;
@@ -36,18 +39,18 @@ record Regime(GroupSettings settings, Strategy strategy, @Nullable Member lanes)
         return settings.choice().strategy() == StrategyName.KEY_SHARED;
     }
 
-    /** Whether nothing has changed about who is chosen and what waits in which line. */
-    @SuppressWarnings("ReferenceEquality") // a strategy is one group's for some time
+    /** Whether both choose members and assign queues in the same way. */
+    @SuppressWarnings("ReferenceEquality") // each instance has its own state
     boolean choosesLike(Regime other) {
         return strategy == other.strategy;
     }
 
-    /** Whether the group keeps order by key, wherever its lanes are. */
+    /** Whether the group orders by key, whichever node owns the key queues. */
     boolean hasLanes() {
         return hasLanes(settings);
     }
 
-    /** Whether messages with equal routing keys go out one at a time, from here. */
+    /** Whether this node owns the key queues, and so dispatches one message per key at a time. */
     boolean isKeyed() {
         return hasLanes() && lanes == null;
     }
@@ -57,7 +60,9 @@ record Regime(GroupSettings settings, Strategy strategy, @Nullable Member lanes)
         return exclusive ? 1 : settings.maximumMembers();
     }
 
-    /** The line of QoS 0 where it waits apart: only for room in a socket, as a rule. */
+    /**
+     * The key of a separate queue for QoS 0 messages, which need a writable socket but no credit.
+     */
     private record AtMostOnce(Object line) {}
 
     Object lineOf(Message message) {

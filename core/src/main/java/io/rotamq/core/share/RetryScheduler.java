@@ -13,16 +13,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the messages that keep failing, and gives them up when their attempts are exhausted. Until
- * then a message keeps its record in the store and its routing key, so a crash can duplicate a dead
- * letter but not lose it. Works for the shard that owns the groups, on its tick.
+ * Delays the messages that keep failing, and dead-letters or drops them when their attempts are
+ * exhausted. Until then a message keeps its store record and its key lock, so a crash can duplicate
+ * a dead letter but not lose it. Runs on the tick of the groups' owner shard.
  */
 final class RetryScheduler {
-    /** A failed message until its next attempt, or until its dead letter is safe. */
+    /** A failed message, until its next attempt or until its dead letter is committed. */
     static final class Retry {
         final Pending pending;
 
-        /** The line that waits for it, if order requires that. */
+        /** The queue that waits for it, if order requires that. */
         @Nullable Line blocked;
 
         private final Failure failure;
@@ -43,7 +43,7 @@ final class RetryScheduler {
     private boolean stopping;
 
     /**
-     * @param drain serves a group after one of its retries has ended
+     * @param drain dispatches a group's backlog after one of its retries has ended
      */
     RetryScheduler(GroupPort port, Accounts accounts, Meter meter, Consumer<Group> drain) {
         this.port = port;
@@ -69,7 +69,7 @@ final class RetryScheduler {
         }
     }
 
-    /** Everything is due from now on. */
+    /** Makes every retry due from now on. */
     void stop() {
         stopping = true;
     }
@@ -97,7 +97,9 @@ final class RetryScheduler {
         }
     }
 
-    /** Where order allows it goes last, so that a lone worker gets through the others first. */
+    /**
+     * Where order allows, it goes to the tail, so that a single worker processes the others first.
+     */
     private static void requeue(Group group, Retry retry) {
         Backlog backlog = group.backlog;
         Pending pending = retry.pending;

@@ -5,8 +5,8 @@ import io.rotamq.core.index.Ranks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where messages for one filter go: the shards and the other nodes that have plain subscribers, and
- * the groups. Immutable; a group more or less costs little however many there are.
+ * The destinations of one topic filter: its groups, and the shards and other nodes with plain
+ * subscribers. Immutable; adding or removing a group is cheap however many there are.
  */
 public final class Route {
     public static final Route NONE = new Route(0, 0, Ranks.none());
@@ -15,7 +15,7 @@ public final class Route {
     private final long peers;
     private final Ranks<Entry> groups;
 
-    /** Made when first asked for; threads that race for it make equal ones. */
+    /** Built on first use; racing threads build equal arrays. */
     private Group @Nullable [] array;
 
     private Route(long shards, long peers, Ranks<Entry> groups) {
@@ -25,9 +25,9 @@ public final class Route {
     }
 
     /**
-     * A group of the node.
+     * A group in a route.
      *
-     * @param place in the order in which groups began
+     * @param place orders the groups by creation
      */
     public record Entry(long place, Group group) implements Ranked {}
 
@@ -41,7 +41,7 @@ public final class Route {
         return peers;
     }
 
-    /** Not to be changed. */
+    /** The caller must not modify the array. */
     public Group[] groups() {
         Group[] made = array;
         if (made == null) {
@@ -58,7 +58,7 @@ public final class Route {
         return (shards & 1L << shard) != 0 ? this : new Route(shards | 1L << shard, peers, groups);
     }
 
-    /** Null when nothing is left. */
+    /** Null if no destination remains. */
     public @Nullable Route withoutShard(int shard) {
         return new Route(shards & ~(1L << shard), peers, groups).orNull();
     }
@@ -67,7 +67,7 @@ public final class Route {
         return (peers & 1L << slot) != 0 ? this : new Route(shards, peers | 1L << slot, groups);
     }
 
-    /** Null when nothing is left. */
+    /** Null if no destination remains. */
     public @Nullable Route withoutPeer(int slot) {
         return new Route(shards, peers & ~(1L << slot), groups).orNull();
     }
@@ -76,7 +76,7 @@ public final class Route {
         return new Route(shards, peers, groups.with(group));
     }
 
-    /** Null when nothing is left. */
+    /** Null if no destination remains. */
     public @Nullable Route without(Entry group) {
         int at = groups.find(group.place());
         return at < 0 ? this : new Route(shards, peers, groups.without(at)).orNull();

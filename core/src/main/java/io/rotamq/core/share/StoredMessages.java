@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that were found in the store, by their numbers. There may be millions: a table
- * without an object for each, and what many have in common – publisher, topic – is there once, as
- * it was before. Owned by the recovery.
+ * The messages read from the store at start-up, by id. There may be millions, so the table has no
+ * entry objects, and messages share their publisher and topic instances. Owned by the recovering
+ * thread.
  */
 public final class StoredMessages {
     private static final int INITIAL = 1 << 10;
@@ -33,7 +33,8 @@ public final class StoredMessages {
     private long lastArrival;
 
     /**
-     * @param identities for messages that were stored while the node was alone; 0 if it still is
+     * @param identities supplies cluster identities for messages stored by a standalone node; 0 if
+     *     the node is still standalone
      */
     public StoredMessages(Clock clock, LongSupplier identities) {
         this.clock = clock;
@@ -76,12 +77,12 @@ public final class StoredMessages {
         return messages[slot(number)];
     }
 
-    /** Of the message that arrived last; 0 for none. */
+    /** The highest arrival number; 0 without messages. */
     public long lastArrival() {
         return lastArrival;
     }
 
-    /** Shows the numbers of those to which nobody refers. */
+    /** Calls {@code sink} with the id of each message that has no references. */
     public void forEachOrphan(LongConsumer sink) {
         for (Message message : messages) {
             Stored stored = message == null ? null : message.stored();
@@ -91,7 +92,7 @@ public final class StoredMessages {
         }
     }
 
-    /** Where the number is, or the free place for it. */
+    /** The slot of that id, or the free slot for it. */
     private int slot(long number) {
         int mask = numbers.length - 1;
         int slot = (int) (number * MULTIPLIER >>> 32) & mask;

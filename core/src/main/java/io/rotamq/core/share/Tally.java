@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member did with the messages that its group chose it for. Written by the member's shard
- * alone, without a locked instruction; read by anybody, a moment late.
+ * One member's delivery counters. Only the member's shard writes them, without locked instructions;
+ * other threads may read slightly stale values.
  */
 public final class Tally {
     private static final VarHandle DELIVERED = field("delivered");
@@ -29,7 +29,7 @@ public final class Tally {
         forward(1, 0, 0, 0);
     }
 
-    /** A delivery of QoS 1 or 2 was finished. */
+    /** A QoS 1 or 2 delivery was acknowledged. */
     public void countAcknowledged() {
         ACKNOWLEDGED.setOpaque(this, acknowledged + 1);
         forward(0, 1, 0, 0);
@@ -41,7 +41,7 @@ public final class Tally {
         forward(0, 0, 1, 0);
     }
 
-    /** A message went back to the group, for others. */
+    /** A message was returned to the group for other members. */
     public void countRedispatched() {
         REDISPATCHED.setOpaque(this, redispatched + 1);
         forward(0, 0, 0, 1);
@@ -61,7 +61,7 @@ public final class Tally {
         }
     }
 
-    /** The counts by now. */
+    /** The current counts. */
     public Counts counts() {
         return new Counts(
                 (long) DELIVERED.getOpaque(this),
@@ -73,10 +73,10 @@ public final class Tally {
     /**
      * Counts since a member joined.
      *
-     * @param delivered messages sent to it, repeats excluded
-     * @param acknowledged deliveries of QoS 1 and 2 that it finished
+     * @param delivered messages sent to it, without resends
+     * @param acknowledged QoS 1 and 2 deliveries that it acknowledged
      * @param refused deliveries that it answered with a reason code of 0x80 or above
-     * @param redispatched messages that it did not finish and that went back to the group
+     * @param redispatched messages that it did not complete and that returned to the group
      */
     public record Counts(long delivered, long acknowledged, long refused, long redispatched) {
         public static final Counts NONE = new Counts(0, 0, 0, 0);

@@ -7,8 +7,8 @@ import io.rotamq.core.port.MemoryBudget;
 import java.util.Objects;
 
 /**
- * Keeps backlogs within their bounds, and puts on and lets go the brakes of those who publish to
- * them: of a whole group, or of one routing key. Works for the shard that owns the group.
+ * Keeps backlogs within their limits: drops the oldest messages, and switches back-pressure on and
+ * off for a whole group or one routing key. Runs on the group's owner shard.
  */
 final class Throttle {
     private final GroupPort port;
@@ -21,7 +21,7 @@ final class Throttle {
         this.memory = memory;
     }
 
-    /** After something was added: at the bound the oldest makes room. */
+    /** Drops the oldest messages if an addition has exceeded the backlog's limits. */
     void bound(Group group) {
         while (isOverfull(group)) {
             Line oldest = group.backlog.oldest();
@@ -69,7 +69,7 @@ final class Throttle {
         relieve(group, line);
     }
 
-    /** A message was added to the lane of a routing key. */
+    /** Applies the per-key limits after a message was added to a key's queue. */
     void boundLane(Group group, Line lane) {
         BacklogLimits limits = group.backlog.regime().settings().backlog();
         int size = lane.size();
@@ -108,7 +108,7 @@ final class Throttle {
         return brake;
     }
 
-    /** Lets the publishers of a key go on when its lane has become short. */
+    /** Releases a key's back-pressure once its queue is short enough. */
     void relieve(Group group, Line lane) {
         Brake brake = lane.brake;
         if (brake != null && lane.size() <= lowWater(group)) {
@@ -118,7 +118,7 @@ final class Throttle {
         }
     }
 
-    /** Lets the publishers of a group go on when enough has been given out. */
+    /** Releases the group's back-pressure once its backlog is small enough. */
     void relieve(Group group) {
         BacklogLimits limits = group.settings().backlog();
         group.watermarks.update();
@@ -133,7 +133,7 @@ final class Throttle {
         letGo(group.brake());
     }
 
-    /** Ends slowing that did not help in time. */
+    /** Ends back-pressure that has not helped within its time limit. */
     void tick(Group group) {
         BacklogLimits limits = group.settings().backlog();
         group.brake().starts(port.now());
@@ -150,7 +150,10 @@ final class Throttle {
         }
     }
 
-    /** The lanes have other bounds, are laid anew, or are no more. */
+    /**
+     * Releases the back-pressure of all keys, because the policy has changed or the group has
+     * ended.
+     */
     void releaseLanes(Group group) {
         if (group.hasLaneBrakes()) {
             group.backlog.all().forEach(lane -> lane.brake = null);

@@ -48,7 +48,7 @@ final class Watermarks {
         return (behind && group.roster().hasOnlineMember()) || isNearLimit(HIGH, limits, memory);
     }
 
-    /** Messages on their way to the backlog count: their publishers are slowed with the others. */
+    /** Includes messages on their way to the backlog, whose publishers are slowed too. */
     boolean isAboveLow(BacklogLimits limits, MemoryBudget memory) {
         return group.pending() - offlineMessages > limits.lowWater()
                 || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2
@@ -68,7 +68,10 @@ final class Watermarks {
         return keyHigh(limits) - Math.ceilDiv(usualKeyHigh(limits), 2);
     }
 
-    /** Long before one hot key slows all others by the high-water mark of the group. */
+    /**
+     * Low enough that a hot key is slowed long before it takes the whole group to its high-water
+     * mark.
+     */
     private static int usualKeyHigh(BacklogLimits limits) {
         return Math.max(1, Math.min(limits.highWater(), limits.maximumLaneMessages()) / 2);
     }

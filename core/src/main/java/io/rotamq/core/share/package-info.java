@@ -1,7 +1,7 @@
 /**
- * Sharing work: groups, their members, the backlog that belongs to the group, and redispatch. Who
- * is chosen is the business of the strategies. Nothing here knows how a session talks to its
- * client.
+ * Shared subscriptions: groups, their members and backlogs, key locks, back-pressure and
+ * redispatch. Start at {@link io.rotamq.core.share.Group}. The strategies choose the member, and
+ * sessions talk to the client.
  */
 @NullMarked
 package io.rotamq.core.share;

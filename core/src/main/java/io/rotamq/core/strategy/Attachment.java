@@ -1,14 +1,14 @@
 package io.rotamq.core.strategy;
 
 /**
- * The present connection of a session, for those who look at it from outside.
+ * A session's current connection, as other threads see it.
  *
- * @param remoteAddress of the client
- * @param window deliveries of QoS 1 and 2 that may be unfinished at a time
- * @param largest bytes of the largest packet that the client takes
+ * @param remoteAddress the client's address
+ * @param window the number of QoS 1 and 2 deliveries that may be in flight
+ * @param largest the client's Maximum Packet Size, in bytes
  */
 public record Attachment(String remoteAddress, int window, long largest) {
-    /** Of a client that takes packets of any size. */
+    /** For a client without a Maximum Packet Size. */
     public Attachment(String remoteAddress, int window) {
         this(remoteAddress, window, Long.MAX_VALUE);
     }

@@ -3,10 +3,10 @@ package io.rotamq.core.strategy;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which member of a group is a publisher's, or was given its last message. One atomic word, because
- * a message that waited is placed by the group's owner. A strategy keeps there either the member's
- * place in the order of joining, which says where to go on even when it has left; or a turn and the
- * stamp of the roster in which it is.
+ * One publisher's position in a group: its assigned member, or the member that got its last
+ * message. It is one atomic word, because the group's owner shard also moves it when it dispatches
+ * from the backlog. A strategy stores either the member's join position, which stays meaningful
+ * after the member has left, or a rotation index together with the stamp of its roster.
  */
 final class Bookmark {
     private static final int TURN_BITS = 24;
@@ -15,7 +15,10 @@ final class Bookmark {
     private final Strategy strategy;
     private final AtomicLong word = new AtomicLong();
 
-    /** The latest turn of the member, where it is looked for first: any value will do. */
+    /**
+     * The member's last rotation index, where the search starts. Only a hint, so races are
+     * harmless.
+     */
     private int hint;
 
     Bookmark(Strategy strategy) {
@@ -26,28 +29,30 @@ final class Bookmark {
         return strategy;
     }
 
-    /** The word as it is, for {@link #turn} and {@link #move}; 0 before the first choice. */
+    /** The raw value, for {@link #turn} and {@link #move}; 0 before the first choice. */
     long read() {
         return word.get();
     }
 
-    /** Where the member of a word has its turn in the roster, as {@link Roster#find} says. */
+    /** The rotation index of the member in a raw value, encoded as by {@link Roster#find}. */
     int turn(long word, Roster roster) {
         return roster.find(word, hint);
     }
 
-    /** The turn noted of the roster with this stamp; -1 if the note is of another one. */
+    /** The rotation index stored for the roster with this stamp; -1 if it is for another roster. */
     int turn(long stamp) {
         long noted = word.get();
         return noted >>> TURN_BITS == stamp ? (int) (noted & TURN) : -1;
     }
 
-    /** Notes a turn in the roster with this stamp. */
+    /** Stores a rotation index for the roster with this stamp. */
     void set(long stamp, int turn) {
         word.setRelease(stamp << TURN_BITS | turn);
     }
 
-    /** Moves to the member that has this turn, unless somebody else has moved it. */
+    /**
+     * Moves to the member, unless another shard has moved the cursor since {@code from} was read.
+     */
     void move(long from, Candidate member, int turn) {
         if (word.compareAndSet(from, member.place())) {
             hint = turn;

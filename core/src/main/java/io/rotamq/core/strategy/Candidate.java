@@ -3,9 +3,8 @@ package io.rotamq.core.strategy;
 import io.rotamq.core.index.Ranked;
 
 /**
- * A member of a group as far as a strategy cares: whose turn it is, what it is granted, whether it
- * has room. Read from any shard; the grant and the keys are replaced when the client subscribes
- * again.
+ * A group member as a strategy sees it: its position, grant, key filter and window. Read by any
+ * shard; the grant and the key filter are replaced when the client subscribes again.
  */
 public abstract class Candidate implements Ranked {
     private final Recipient recipient;
@@ -14,7 +13,7 @@ public abstract class Candidate implements Ranked {
     private volatile Grant grant;
     private volatile KeyFilter keys = KeyFilter.EVERY_KEY;
 
-    /** Set by the group before others see the member. */
+    /** Set by the group before the member is visible to other shards. */
     private long place;
 
     private volatile long since = Long.MAX_VALUE;
@@ -39,51 +38,60 @@ public abstract class Candidate implements Ranked {
         return grant;
     }
 
-    /** Replaced when the client subscribes again; the group has to hear of it. */
+    /** Replaces the grant. The group must then publish a new roster. */
     public final void grant(Grant replaced) {
         grant = replaced;
     }
 
-    /** Which routing keys it takes, in a {@code key_shared} group. */
+    /** The routing keys that it accepts in a {@code key_shared} group. */
     public final KeyFilter keys() {
         return keys;
     }
 
-    /** Replaced when the client subscribes again; the group has to hear of it. */
+    /** Replaces the key filter. The group must then publish a new roster. */
     public final void keys(KeyFilter replaced) {
         keys = replaced;
     }
 
-    /** Orders the members of a group by when they joined; from 1. */
+    /** Its join position, from 1, which orders the members of a group. */
     @Override
     public final long place() {
         return place;
     }
 
-    /** By the group, once. */
+    /** Set once, by the group. */
     public final void place(long given) {
         place = given;
     }
 
-    /** Since when it is there, as all nodes know it; later than all if they do not know it yet. */
+    /**
+     * The registry revision at which it last came online, on which all nodes agree; {@code
+     * Long.MAX_VALUE} until that is known.
+     */
     public final long since() {
         return since;
     }
 
-    /** The nodes know since when it is there; the group has to hear of it. */
+    /** Sets that revision. The group must then publish a new roster. */
     public final void since(long revision) {
         since = revision;
     }
 
-    /** Of the client identifier, 64 bits: what {@link Rendezvous} weighs. */
+    /** The 64-bit hash of its client identifier, for {@link Rendezvous}. */
     final long hash() {
         return hash;
     }
 
-    /** Whether it keeps its turn while its client is away. */
+    /**
+     * Whether it stays in the rotation, and has messages queued for it, while its client is
+     * offline.
+     */
     public abstract boolean keepsTurn();
 
-    /** By the group's owner: whether others wait for the member that are not behind this line. */
+    /**
+     * Whether other backlog queues wait for this member and so have priority over this one. Owner
+     * shard only.
+     */
     public abstract boolean isAwaitedBefore(Claim.Queued line);
 
     final boolean isInRotation() {

@@ -1,8 +1,8 @@
 package io.rotamq.core.strategy;
 
 /**
- * Chance that a seed repeats: the draws of one shard. Owned by that shard. Good enough to spread
- * work, not to keep secrets.
+ * A seeded random number generator, so that simulations repeat. Owned by one shard. It is good
+ * enough to spread load, but not cryptographic.
  */
 final class Chance {
     private static final long STEP = 0x9E37_79B9_7F4A_7C15L;
@@ -13,7 +13,7 @@ final class Chance {
         state = seed;
     }
 
-    /** A number from 0 to below {@code bound}, each as likely as the others. */
+    /** A uniformly distributed number from 0 to {@code bound - 1}. */
     int below(int bound) {
         state += STEP;
         return (int) ((Rendezvous.mix(state) >>> Integer.SIZE) * bound >>> Integer.SIZE);

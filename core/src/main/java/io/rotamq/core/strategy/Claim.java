@@ -6,17 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to place a message: a strategy asks members in its order, the claim takes the credit
- * of the first that can take the message and notes who was passed over. Each shard reuses one, so
- * that an attempt allocates nothing; {@link #verdict()} makes the lasting record of it.
+ * One attempt to dispatch a message. The strategy tries members in its own order; the attempt
+ * claims a credit from the first that can take the message, and records those that were skipped.
+ * Each shard reuses one instance, so an attempt allocates nothing; {@link #verdict()} makes an
+ * immutable copy of the result.
  */
 public final class Claim {
-    /** Epoch of a message that waits in the session of a member that keeps its turn. */
+    /**
+     * Replaces the epoch when no credit was claimed, because the message is queued for an offline
+     * member.
+     */
     public static final long KEPT = -4;
 
-    /** What a message waits in until it is placed. */
+    /** The backlog queue that a message is dispatched from. */
     public interface Queued {
-        /** Whether it stands in exactly this queue. */
+        /** Whether it is in that wait list. */
         boolean waitsIn(Object queue);
     }
 
@@ -33,11 +37,11 @@ public final class Claim {
     private boolean keyFiltered;
     private boolean dryRun;
 
-    /** The line of a backlog that the message is from; null for one just published. */
+    /** The message's backlog queue; null if it was just published. */
     private @Nullable Queued line;
 
     /**
-     * @param seed of the chance that strategies draw from
+     * @param seed for the strategies' random choices
      */
     public Claim(Message first, long seed) {
         message = first;
@@ -55,12 +59,12 @@ public final class Claim {
         return dryRun;
     }
 
-    /** Of a dry run: whether the strategy drew a random number. */
+    /** For a dry run: whether the strategy drew a random number. */
     public boolean wasRandom() {
         return !chance.isAt(0);
     }
 
-    /** For a message that was published just now. */
+    /** Begins an attempt for a newly published message. */
     public Claim reset(Message next) {
         return reset(next, null);
     }
@@ -68,7 +72,7 @@ public final class Claim {
     /**
      * Begins an attempt.
      *
-     * @param from the line that the message waits in; null if it was published just now
+     * @param from the message's backlog queue; null if it was just published
      */
     public Claim reset(Message next, @Nullable Queued from) {
         message = next;
@@ -82,7 +86,10 @@ public final class Claim {
         return this;
     }
 
-    /** Whether the member takes the message; if so its credit is claimed. */
+    /**
+     * Chooses the member and claims its credit if it can take the message; otherwise records why
+     * not.
+     */
     public boolean asks(Candidate member) {
         Recipient recipient = member.recipient();
         // Read once: the client may replace it meanwhile, and the credit has to match the QoS.
@@ -106,21 +113,21 @@ public final class Claim {
         return true;
     }
 
-    /** A credit that came back just now belongs to what waits for it, not to what comes by. */
+    /** A returned credit belongs to the queues that already wait for this member. */
     private static boolean isAwaited(Candidate member, Queued line) {
         return member.isAwaitedBefore(line) && member.recipient().window().peek() != Window.OFFLINE;
     }
 
-    /** What the owner of an affinity says. */
+    /** The outcome of trying the member that a message has affinity to. */
     public enum Answer {
         TAKES,
-        /** It is there but full: affinity and order win, the message waits for it. */
+        /** It is connected but full. The message waits for it, to preserve affinity and order. */
         IS_FULL,
-        /** It cannot be waited for; the next one may be asked. */
+        /** It is offline or can never take the message, so the next member may be tried. */
         CANNOT
     }
 
-    /** Like {@link #asks} for a member that the message waits for as long as it is connected. */
+    /** Like {@link #asks}, for a member that the message waits for as long as it is connected. */
     public Answer asksOwner(Candidate member) {
         if (asks(member)) {
             return Answer.TAKES;
@@ -133,37 +140,40 @@ public final class Claim {
         return Answer.IS_FULL;
     }
 
-    /** This shard's chance. */
+    /** This shard's random number generator. */
     Chance chance() {
         return chance;
     }
 
-    /** What this shard knows of the owners of hashes. */
+    /** This shard's cache of hash owners. */
     Owners owners() {
         return owners;
     }
 
-    /** No member in rotation takes messages of this routing key. */
+    /** Records that no member in the rotation accepts the message's routing key. */
     void keyFiltered() {
         keyFiltered = true;
     }
 
-    /** Whether the message is to be skipped, since nobody takes its routing key. */
+    /** Whether the message is to be dropped, because no member accepts its routing key. */
     public boolean isKeyFiltered() {
         return keyFiltered;
     }
 
-    /** The member that the message has to wait for, though others might take it; null for none. */
+    /**
+     * The member that the message must wait for, though others might have credit; null if there is
+     * none.
+     */
     public @Nullable Candidate awaited() {
         return awaited;
     }
 
-    /** The window epoch of the credit taken, or {@link #KEPT}. */
+    /** The window epoch of the claimed credit, or {@link #KEPT}. */
     public long epoch() {
         return epoch;
     }
 
-    /** The grant under which the member was chosen: what it is owed, and what the credit is for. */
+    /** The chosen member's grant at the time of the choice, which determines the delivery's QoS. */
     public Grant grant() {
         Grant granted = grant;
         if (granted == null) {
@@ -172,12 +182,12 @@ public final class Claim {
         return granted;
     }
 
-    /** Why the member asked last was passed over. */
+    /** Why the member tried last was skipped. */
     PassOver lastReason() {
         return reasons[count - 1];
     }
 
-    /** Whether the member, asked last, is away and keeps no turn either. */
+    /** Whether the member, which was tried last, is offline and out of the rotation. */
     boolean hasLost(Candidate member) {
         return lastReason() == PassOver.DISCONNECTED && !member.keepsTurn();
     }
@@ -186,7 +196,7 @@ public final class Claim {
         return count;
     }
 
-    /** One of the {@link #passedOver} members. */
+    /** One of the {@link #passedOver} skipped members. */
     public Candidate passed(int index) {
         return passed[index];
     }
@@ -196,8 +206,8 @@ public final class Claim {
     }
 
     /**
-     * Whether every connected member who was asked is unable ever to take it. A member that is away
-     * but keeps its turn does not count: what it can keep is kept, and it cannot keep QoS 0.
+     * Whether the message exceeds the Maximum Packet Size of every connected member that was tried.
+     * Offline members do not count: one that could queue the message would have been chosen.
      */
     public boolean isTooLargeForAll() {
         boolean tooLarge = false;
@@ -224,7 +234,7 @@ public final class Claim {
         }
         Candidate owner = awaited;
         if (owner != null) {
-            // The owner is the last who was asked, and is not passed over.
+            // The awaited member was tried last, and does not count as skipped.
             return new Verdict.Awaits(owner, List.copyOf(list.subList(0, count - 1)));
         }
         return keyFiltered ? new Verdict.KeyFiltered() : new Verdict.Nobody(List.copyOf(list));

@@ -3,14 +3,14 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another node of the cluster chooses: it keeps the lanes of a {@code key_shared} group, and all
- * messages go there, in one line, so that none overtakes another of its key.
+ * Forwards every message to another node, which owns the group's key queues or takes over its
+ * backlog. All messages share one queue, so that none overtakes another of its key.
  */
 public final class Elsewhere implements Strategy {
     private final Candidate lanes;
 
     /**
-     * @param lanes of the group, as a member that takes whatever there is room for
+     * @param lanes the member that stands for the other node
      */
     public Elsewhere(Candidate lanes) {
         this.lanes = lanes;
@@ -23,7 +23,7 @@ public final class Elsewhere implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // Whoever keeps the lanes knows the members.
+        // The other node chooses among the members.
     }
 
     @Override

@@ -7,19 +7,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member is active: the eldest that is there, until it is lost; then the eldest of those that
- * are there then. One that comes back waits its turn again, since taking the work back would break
- * the order. While the active one is full the messages wait for it.
+ * One member is active: the one that has been online longest, until it disconnects. A member that
+ * reconnects does not take the work back, since that would break the order. While the active member
+ * is full, messages wait for it.
  *
- * <p>Where several nodes have members, who was there first is decided by what all of them know
- * alike: the revision at which the registry learnt that a member is there, or is there again. So
- * two that joined an {@code exclusive} group on two nodes at the same moment do not both get
- * messages.
+ * <p>In a cluster, seniority is the registry revision at which a member came online, on which all
+ * nodes agree. So two members that join an {@code exclusive} group on different nodes at the same
+ * moment do not both get messages.
  *
- * <p>{@code exclusive} is the same with one member.
+ * <p>{@code exclusive} is this strategy with a limit of one member.
  */
 final class Failover implements Strategy {
-    /** Place of the active member; 0 if nobody is there. Written by all shards. */
+    /** The join position of the active member; 0 if there is none. Written by all shards. */
     private final AtomicLong active = new AtomicLong();
 
     @Override
@@ -38,8 +37,8 @@ final class Failover implements Strategy {
     }
 
     /**
-     * The eldest of the others that can take it. What is too large for the active one does not
-     * replace it, and neither does an attempt that fails.
+     * The most senior other member that can take the message. It becomes active only if the active
+     * member is gone, not if the message was merely too large for that one.
      */
     private @Nullable Candidate next(Roster roster, int asked, Claim claim) {
         boolean lost = claim.hasLost(roster.turn(asked));
@@ -71,7 +70,7 @@ final class Failover implements Strategy {
                 .toArray();
     }
 
-    /** What the registry learnt at once is told apart by name, so that all nodes agree. */
+    /** Ties are broken by client identifier, so that all nodes agree. */
     private static int byAge(Candidate a, Candidate b) {
         int earlier = Long.compare(a.since(), b.since());
         return earlier != 0
@@ -79,7 +78,7 @@ final class Failover implements Strategy {
                 : a.recipient().clientId().compareTo(b.recipient().clientId());
     }
 
-    /** Whether other nodes have members, and have to choose the same one as this. */
+    /** Whether other nodes have members, and so must agree on the active one. */
     private static boolean isSpread(Roster roster) {
         return roster.locals() < roster.turns();
     }

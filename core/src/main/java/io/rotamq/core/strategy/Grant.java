@@ -1,12 +1,12 @@
 package io.rotamq.core.strategy;
 
 /**
- * What a delivery owes to the subscriptions that explain it: one subscription, or the overlapping
- * plain ones of a client merged into one copy.
+ * The granted subscription options that apply to a delivery: those of one subscription, or of a
+ * client's overlapping plain subscriptions merged into one copy.
  *
- * @param qos highest granted QoS
- * @param noLocal whether a subscription among them excludes the client's own messages
- * @param identifiers subscription identifiers, repeats preserved; empty for none
+ * @param qos the highest granted QoS
+ * @param noLocal whether any of the subscriptions excludes the client's own messages
+ * @param identifiers the Subscription Identifiers, repeats preserved; empty for none
  * @param generations of the subscriptions, in the order of their filters
  */
 public record Grant(

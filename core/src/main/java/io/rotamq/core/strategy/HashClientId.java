@@ -3,8 +3,8 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member follows from the publisher's client identifier, by {@link Rendezvous}. Each publisher
- * keeps its owner in mind, so that their number does not matter.
+ * Chooses the member by {@link Rendezvous} hashing of the publisher's client identifier. Each
+ * publisher caches its own result, so the number of publishers does not affect the cost.
  */
 final class HashClientId extends PerPublisher {
     @Override

@@ -2,7 +2,7 @@ package io.rotamq.core.strategy;
 
 import org.jspecify.annotations.Nullable;
 
-/** The member follows from the topic, by {@link Rendezvous}. */
+/** Chooses the member by {@link Rendezvous} hashing of the topic. */
 final class HashTopic implements Strategy {
     @Override
     public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
@@ -23,6 +23,6 @@ final class HashTopic implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // Owners follow from the roster alone.
+        // The choice depends only on the roster.
     }
 }

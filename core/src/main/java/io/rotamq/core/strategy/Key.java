@@ -5,15 +5,16 @@ import io.rotamq.core.port.RoutingKey;
 /**
  * The routing key of a message.
  *
- * @param rule by which it was found
- * @param text the key; of one that is too long, something short that stands for it
- * @param hash of the whole text, 64 bits
+ * @param rule the rule that extracted it
+ * @param text the key, or a short digest of a key that is too long
+ * @param hash the 64-bit hash of the whole key
  */
 record Key(RoutingKey rule, String text, long hash, boolean isTooLong)
         implements Rendezvous.Suitable {
     /**
-     * A key of more characters keeps its order and its member, but is not kept: every message that
-     * waits has its own. Nor is it compared with patterns, which takes as long as both together.
+     * A longer key keeps its order and its member, but only its digest is stored, since every
+     * queued message holds a copy. Nor is it matched against globs, which takes time proportional
+     * to both lengths.
      */
     static final int LONGEST = 256;
 
@@ -23,7 +24,7 @@ record Key(RoutingKey rule, String text, long hash, boolean isTooLong)
                 : new Key(rule, "…" + Long.toHexString(hash), hash, true);
     }
 
-    /** Order can be kept only by members that acknowledge. */
+    /** Only a member that acknowledges can preserve order. */
     @Override
     public boolean suits(Candidate member) {
         return member.grant().qos() > 0 && isWantedBy(member);

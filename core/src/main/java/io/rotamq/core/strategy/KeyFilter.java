@@ -3,11 +3,11 @@ package io.rotamq.core.strategy;
 import java.util.List;
 
 /**
- * Which routing keys a member of a {@code key_shared} group takes: those that match one of its
- * globs, in which {@code *} stands for any characters or none, and {@code ?} for one. Immutable.
+ * The routing keys that a member of a {@code key_shared} group accepts: those that match one of its
+ * globs, in which {@code *} matches any number of characters and {@code ?} exactly one. Immutable.
  */
 public final class KeyFilter {
-    /** Of a member that names no keys. */
+    /** For a member that sets no key filter. */
     public static final KeyFilter EVERY_KEY = new KeyFilter(List.of());
 
     private final List<String> globs;
@@ -16,19 +16,19 @@ public final class KeyFilter {
         this.globs = globs;
     }
 
-    /** Takes the keys that match any of the globs; without globs every key. */
+    /** Accepts the keys that match any of the globs, or all keys if there are none. */
     public static KeyFilter of(List<String> globs) {
         return globs.isEmpty() || globs.contains("*")
                 ? EVERY_KEY
                 : new KeyFilter(List.copyOf(globs));
     }
 
-    /** Empty if every key is taken. */
+    /** Empty if all keys are accepted. */
     public List<String> globs() {
         return globs;
     }
 
-    /** Rough cost of keeping it, in bytes. */
+    /** Its estimated size in bytes. */
     public int size() {
         int size = 0;
         for (String glob : globs) {
@@ -53,7 +53,7 @@ public final class KeyFilter {
         return false;
     }
 
-    /** Remembers the last star alone: going back to an earlier one cannot help. */
+    /** Backtracks only to the latest star, since going back to an earlier one cannot help. */
     private static boolean matches(String glob, String key) {
         int at = 0;
         int i = 0;
@@ -83,7 +83,7 @@ public final class KeyFilter {
         return i == glob.length();
     }
 
-    /** Behind one character, which may be two units of UTF-16. */
+    /** The index after one character, which may be two UTF-16 units. */
     private static int behind(String key, int at) {
         return at + Character.charCount(key.codePointAt(at));
     }

@@ -4,10 +4,10 @@ import io.rotamq.core.port.RoutingKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each routing key has one owner among the members that take it, by {@link Rendezvous}. That at
- * most one message of a key is unacknowledged, and that a key moves only when none is, is the
- * business of the group's owner shard, through which all messages of such a group go; in a cluster
- * of one node's, which keeps the lanes.
+ * Assigns each routing key to one of the members that accept it, by {@link Rendezvous} hashing. All
+ * messages of such a group pass through one owner shard, on one node of a cluster. Its key locks
+ * ensure that a key has at most one unacknowledged message, and changes member only when it has
+ * none.
  */
 final class KeyShared implements Strategy {
     private final RoutingKeys keys;
@@ -26,7 +26,10 @@ final class KeyShared implements Strategy {
         return member;
     }
 
-    /** Why nobody suits: the key is unwanted, or who wants it does not acknowledge. */
+    /**
+     * Records why no member is eligible: none accepts the key, or those that do subscribed at QoS
+     * 0.
+     */
     private static void examine(Roster roster, Key key, Claim claim) {
         boolean wanted = roster.turns() == 0;
         for (int i = 0; i < roster.turns(); i++) {
@@ -41,7 +44,7 @@ final class KeyShared implements Strategy {
         }
     }
 
-    /** The routing key, a string. */
+    /** Messages of one routing key keep their order. */
     @Override
     public Object line(Message message) {
         return keys.of(message).text();
@@ -49,7 +52,7 @@ final class KeyShared implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // Owners follow from the roster alone.
+        // The choice depends only on the roster.
     }
 
     @Override

@@ -4,30 +4,30 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member with the most free window, ties in turn.
+ * Chooses the member with the most free credit; ties go round robin.
  *
- * <p>Not everybody is looked at for each message. The next in turn is chosen if it has as much room
- * as whoever had most when several were compared last. Else the next few are compared, and the best
- * that was seen before and not chosen. So with up to {@link #LOOKS} members the choice is what it
- * says, but for what was acknowledged within one round; in a larger group, whoever lags behind the
- * others is not chosen, and whoever has become free is found within one round.
+ * <p>It does not compare all members for each message. The next in the rotation is chosen if it has
+ * as much credit as the winner of the latest comparison. Otherwise the next few are compared with
+ * the best member that was seen earlier but not chosen. With up to {@link #LOOKS} members the
+ * choice is exact, apart from acknowledgements within the current round. In a larger group a
+ * lagging member is not chosen, and one that has become free is found within one round.
  *
- * <p>What it knows is in one word, read and written by all shards without care for each other: a
- * stale one makes a worse guess, no wrong one.
+ * <p>Its state is one word, which all shards read and write without synchronisation: a stale value
+ * gives a worse choice, never an invalid one.
  */
 final class LeastInflight implements Strategy {
-    /** Members that are compared at once. */
+    /** The number of members compared at once. */
     static final int LOOKS = 8;
 
     private static final int TURN_BITS = 24;
     private static final int TURN = (1 << TURN_BITS) - 1;
 
-    /** Receive Maximum allows no more. */
+    /** The largest possible Receive Maximum. */
     private static final int MOST = 0xFFFF;
 
     /**
-     * The turn to look at next; above it the turn of the best that was seen and may still be it;
-     * above that its room, the level that others are measured by.
+     * Packs three fields, from the lowest bits up: the next rotation index, the index of the best
+     * known member, and the credit that others are compared with.
      */
     private final AtomicLong known = new AtomicLong(word(MOST, 0, 0));
 
@@ -50,7 +50,9 @@ final class LeastInflight implements Strategy {
         return claim.asks(member) ? member : anybody(roster, turn, claim);
     }
 
-    /** The best of the next few from {@code start} on, and of the one remembered. */
+    /**
+     * The member with the most credit among the next few from {@code start} and the remembered one.
+     */
     private int freest(Roster roster, int start, int roomAtStart, int remembered) {
         int size = roster.turns();
         int chosen = start;
@@ -92,7 +94,7 @@ final class LeastInflight implements Strategy {
         return Math.min(roster.turn(turn).window().room(), MOST);
     }
 
-    /** One full pass over the others, in turn. */
+    /** Tries all other members in rotation order. */
     private static @Nullable Candidate anybody(Roster roster, int asked, Claim claim) {
         int size = roster.turns();
         for (int i = 1; i < size; i++) {
@@ -106,7 +108,7 @@ final class LeastInflight implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // Turns are hints.
+        // The stored indexes are only hints.
     }
 
     @Override

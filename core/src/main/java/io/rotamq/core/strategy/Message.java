@@ -12,12 +12,11 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application message on its way through the broker: what was published, by whom and when. What
- * it says is immutable; held by reference wherever it waits, however many sessions and groups wait
- * for it.
+ * An application message inside the broker: the publish, its publisher and its time of arrival. The
+ * content is immutable, and all sessions and groups that queue the message share one instance.
  */
 public final class Message implements TracedMessage {
-    /** Rough cost of a message's objects besides its bytes, so that empty messages count too. */
+    /** Estimated bytes of a message's objects, so that empty messages count too. */
     private static final int OVERHEAD = 160;
 
     static final long NEVER = Long.MAX_VALUE;
@@ -35,25 +34,28 @@ public final class Message implements TracedMessage {
     /** Its identity in a cluster. */
     private final long origin;
 
-    /** When it arrived, by the core's clock; negative if that was long before the process began. */
+    /**
+     * Its arrival time by the core's clock; negative if that was long before the process started.
+     */
     private final long since;
 
     private final long deadline;
 
     /**
-     * Windows and queues that hold it, on any shard: however many they are, its bytes are there
-     * once.
+     * The number of send queues and in-flight tables that hold it, on any shard. Its size is
+     * charged once for all of them.
      */
     private volatile int holders;
 
-    /** Its place in the store, while anything durable refers to it or may do so soon. */
+    /** Set while a store record refers to it, or is about to. */
     private volatile @Nullable Stored stored;
 
-    /** The routing key last asked for: found again alike, so shards may race for it. */
+    /** Caches the routing key last extracted. Shards may race, since they compute equal keys. */
     private @Nullable Key key;
 
     /**
-     * @param arrival orders messages: strictly increasing on each shard, by time between shards
+     * @param arrival its arrival number: strictly increasing on each shard, and ordered by time
+     *     across shards
      * @param now milliseconds of the core's clock
      */
     public Message(Publish publish, Publisher publisher, long arrival, long now) {
@@ -61,9 +63,9 @@ public final class Message implements TracedMessage {
     }
 
     /**
-     * The same on a node of a cluster.
+     * A message published at a node of a cluster.
      *
-     * @param identity tells it from other messages, at whatever node they come in; 0 for nobody
+     * @param identity unique in the cluster; 0 for none
      */
     public Message(Publish publish, Publisher publisher, long arrival, long identity, long now) {
         this.publish = publish;
@@ -90,17 +92,17 @@ public final class Message implements TracedMessage {
         this.deadline = deadline;
     }
 
-    /** A message that was stored. */
+    /** Recreates a stored message. */
     public static Message restored(Content content, Clock clock) {
         return restored(content, content.publish(), new Publisher(content.publisher()), 0, clock);
     }
 
     /**
-     * A message that was stored.
+     * Recreates a stored message from instances that it shares with others.
      *
-     * @param publish equal to what was stored
-     * @param publisher with the client identifier that was stored
-     * @param identity in the cluster; 0 for none
+     * @param publish equal to the stored one
+     * @param publisher with the stored client identifier
+     * @param identity unique in the cluster; 0 for none
      */
     public static Message restored(
             Content content, Publish publish, Publisher publisher, long identity, Clock clock) {
@@ -116,9 +118,9 @@ public final class Message implements TracedMessage {
     }
 
     /**
-     * A message that another node received.
+     * A message forwarded by another node.
      *
-     * @param remaining milliseconds that it may still be delivered; negative for ever
+     * @param remaining milliseconds until it expires; negative if it never does
      */
     public static Message carried(
             Publish publish,
@@ -131,19 +133,17 @@ public final class Message implements TracedMessage {
         return new Message(publish, publisher, arrival, identity, now, deadline);
     }
 
-    /**
-     * Tells it from other messages, at whatever node of a cluster they came in; 0 if it is alone.
-     */
+    /** Identifies it across all nodes of a cluster; 0 on a standalone node. */
     public long identity() {
         return origin;
     }
 
-    /** Milliseconds that it may still be delivered; -1 for ever. */
+    /** Milliseconds until it expires; -1 if it never does. */
     public long remaining(long now) {
         return deadline == NEVER ? -1 : Math.max(0, deadline - now);
     }
 
-    /** As it is to be stored. */
+    /** Its stored form. */
     public Content content(Clock clock) {
         long offset = clock.wallMillis() - clock.millis();
         return new Content(
@@ -158,7 +158,7 @@ public final class Message implements TracedMessage {
         return stored;
     }
 
-    /** Gives it another place in the store; false if somebody else did meanwhile. */
+    /** Replaces its store entry by compare-and-set; false if another shard did so first. */
     public boolean store(@Nullable Stored before, Stored after) {
         return STORED.compareAndSet(this, before, after);
     }
@@ -186,7 +186,8 @@ public final class Message implements TracedMessage {
     }
 
     /**
-     * Without a cluster's identity: arrival numbers are unique per shard only, so more is mixed in.
+     * Arrival numbers are unique only per shard, so without a cluster identity more fields are
+     * mixed in.
      */
     @Override
     public long traceId() {
@@ -201,12 +202,12 @@ public final class Message implements TracedMessage {
         return arrival;
     }
 
-    /** Milliseconds since it arrived; time while no process ran counts. */
+    /** Milliseconds since it arrived, including broker downtime. */
     public long age(long now) {
         return now - since;
     }
 
-    /** Whether it has a Message Expiry Interval; else the time need not be asked for. */
+    /** Whether it has a Message Expiry Interval; without one the clock need not be read. */
     public boolean expires() {
         return deadline != NEVER;
     }
@@ -215,7 +216,7 @@ public final class Message implements TracedMessage {
         return now >= deadline;
     }
 
-    /** Seconds that the message has left, as it is forwarded; -1 if it never expires. */
+    /** The Message Expiry Interval to send, in seconds; -1 if it never expires. */
     public long remainingExpiry(long now) {
         if (deadline == NEVER) {
             return -1;
@@ -224,12 +225,12 @@ public final class Message implements TracedMessage {
         return left <= 0 ? 0 : (left + 999) / 1_000;
     }
 
-    /** A window holds the message from now on; true if it is the only one. */
+    /** Adds a holder; true for the first, which must charge the message to the memory budget. */
     public boolean hold() {
         return HOLDERS.getAndIncrement(this) == 0;
     }
 
-    /** A window holds it no more; true if no other does. */
+    /** Removes a holder; true for the last, which must release the charge. */
     public boolean letGo() {
         return HOLDERS.decrementAndGet(this) == 0;
     }
@@ -242,7 +243,7 @@ public final class Message implements TracedMessage {
         key = found;
     }
 
-    /** Bytes that the message holds while it waits somewhere. */
+    /** Its estimated size in memory, in bytes. */
     public long size() {
         return OVERHEAD
                 + (long) publish.payload().length

@@ -1,32 +1,38 @@
 package io.rotamq.core.strategy;
 
 /**
- * Who owned what hash in which roster, so that a known hash costs one look instead of one at every
- * member. Belongs to one shard and serves all its groups; a newer entry takes the place of an older
- * one. Made of numbers only: it keeps no member of a group that is gone, and needs no clearing,
- * since no two rosters have the same stamp.
+ * Caches the owner of a hash in a roster, so that a known hash costs one look-up instead of a pass
+ * over all members. Each shard has one for all its groups, and newer entries evict older ones. It
+ * holds only numbers, so it keeps no member alive, and needs no invalidation because every roster
+ * has its own stamp.
  */
 final class Owners {
-    /** Never asked, or forgotten. */
+    /** The hash is not in the cache. */
     static final int UNKNOWN = -1;
 
-    /** No member suits. */
+    /** No member is eligible. */
     static final int NOBODY = -2;
 
     private static final int SET_BITS = 13;
 
-    /** Words of a set of four entries, a line of the processor's cache: hash, stamp and turn. */
+    /**
+     * Words per set, which fills one CPU cache line: four entries, each a hash and a packed stamp
+     * and index.
+     */
     private static final int SET = 8;
 
     private static final int TURN_BITS = 24;
     private static final int TURN = (1 << TURN_BITS) - 1;
 
-    /** Made when first needed: many nodes have no group that hashes. */
+    /** Allocated on first use, since many nodes have no hashing group. */
     private long[] words = {};
 
     private int victim;
 
-    /** The owner's turn in the roster of that stamp, {@link #NOBODY} or {@link #UNKNOWN}. */
+    /**
+     * The owner's rotation index in the roster with that stamp, {@link #NOBODY} or {@link
+     * #UNKNOWN}.
+     */
     int get(long stamp, long hash) {
         if (words.length == 0) {
             return UNKNOWN;

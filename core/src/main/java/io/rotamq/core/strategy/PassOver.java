@@ -1,12 +1,12 @@
 package io.rotamq.core.strategy;
 
-/** Why a member could not take a message. */
+/** Why a member was skipped. The names appear in traces and explanations. */
 public enum PassOver {
     DISCONNECTED,
     WINDOW_FULL,
     SOCKET_FULL,
     TOO_LARGE,
-    /** It gets nothing that it has to acknowledge, and the group's order rests on that. */
+    /** It subscribed at QoS 0, and the group's order depends on acknowledgements. */
     QOS_TOO_LOW;
 
     static PassOver of(long refusal) {

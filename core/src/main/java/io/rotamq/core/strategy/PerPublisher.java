@@ -1,14 +1,12 @@
 package io.rotamq.core.strategy;
 
-/**
- * A strategy that remembers something of each publisher: in the publisher, see {@link Bookmark}.
- */
+/** A strategy that keeps its state in a {@link Bookmark} on each publisher. */
 abstract class PerPublisher implements Strategy {
     private volatile boolean retired;
 
     @Override
     public final void rosterChanges(Roster from, Roster to) {
-        // Bookmarks name places, which do not shift.
+        // Cursors hold join positions or roster stamps, so they need no update.
     }
 
     @Override

@@ -5,11 +5,10 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who publishes: a connection, or the broker itself. What a strategy remembers of a publisher hangs
- * on this object, so that it is gone with the connection and with the last message that waits.
+ * The origin of messages: a connection, or the broker itself. It carries the strategies'
+ * per-publisher cursors, so that they are freed with the connection and its last queued message.
  *
- * <p>Used by the shard of the connection, and by the owners of the groups in which messages of it
- * wait.
+ * <p>Used by the connection's shard, and by the owner shards of the groups that queue its messages.
  */
 public final class Publisher {
     /** The broker itself. */
@@ -20,10 +19,12 @@ public final class Publisher {
     private final @Nullable String node;
     private final ConcurrentMap<Strategy, Bookmark> bookmarks = new ConcurrentHashMap<>(2);
 
-    /** The one used last, since most publishers feed one group; racy, as any will do. */
+    /** The cursor used last, since most publishers feed one group. Races are harmless. */
     private @Nullable Bookmark latest;
 
-    /** Bookmarks from which on those of groups that ended are looked for; racy as well. */
+    /**
+     * The number of cursors at which those of retired strategies are removed. Races are harmless.
+     */
     private int crowded = 64;
 
     public Publisher(String clientId) {
@@ -47,13 +48,13 @@ public final class Publisher {
         return node;
     }
 
-    /** Of the client identifier, 64 bits. */
+    /** The 64-bit hash of the client identifier. */
     long hash() {
         return hash;
     }
 
-    /** Where this publisher is in a group; gone when the strategy has retired. */
-    @SuppressWarnings("ReferenceEquality") // an instance is one group's strategy for some time
+    /** This publisher's cursor for a group's strategy, created if necessary. */
+    @SuppressWarnings("ReferenceEquality") // each instance has its own state
     Bookmark bookmark(Strategy strategy) {
         Bookmark last = latest;
         if (last != null && last.strategy() == strategy) {
@@ -67,7 +68,7 @@ public final class Publisher {
         return known;
     }
 
-    /** How many groups it is known to; for tests. */
+    /** The number of its cursors; for tests. */
     int bookmarks() {
         return bookmarks.size();
     }

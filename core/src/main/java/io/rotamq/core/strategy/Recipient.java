@@ -2,11 +2,11 @@ package io.rotamq.core.strategy;
 
 import org.jspecify.annotations.Nullable;
 
-/** The session behind a member, as far as a group cares. Read from any shard. */
+/** The session behind a member, as its group sees it. Read by any shard. */
 public interface Recipient {
     String clientId();
 
-    /** Index of the shard that owns the session; -1 if that is one of another node. */
+    /** Index of the shard that owns the session; -1 if it is on another node. */
     int shard();
 
     /** Whether the session is on this node. */
@@ -28,15 +28,15 @@ public interface Recipient {
 
     boolean isOnline();
 
-    /** The present connection; null without one. */
+    /** The current connection; null while the client is offline. */
     default @Nullable Attachment attachment() {
         return null;
     }
 
-    /** Whether the session outlives its connection. */
+    /** Whether the session outlasts its connection. */
     boolean isPersistent();
 
-    /** Whether the session survives the process. */
+    /** Whether the session is stored, and so survives a restart. */
     default boolean isDurable() {
         return false;
     }

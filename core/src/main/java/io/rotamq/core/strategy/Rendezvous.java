@@ -6,32 +6,33 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rendezvous hashing: each member has a weight for each hash, made of the hash and of its client
- * identifier alone; the heaviest owns the hash. So everybody who knows the members agrees, a joiner
- * takes only what it owns itself, and a leaver's hashes alone find other owners.
+ * Rendezvous (highest random weight) hashing. Each member's weight for a hash depends only on that
+ * hash and its client identifier, and the heaviest member owns the hash. So all nodes that know the
+ * members agree, a new member takes only the hashes that it owns, and only a leaving member's
+ * hashes are reassigned.
  *
- * <p>An owner that is there but full is waited for. While it cannot be waited for, the next in the
- * order of weights is asked.
+ * <p>A message waits for an owner that is connected but full. If the owner is unavailable, the
+ * other members are tried in order of weight.
  */
 public final class Rendezvous {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private Rendezvous() {}
 
-    /** Which members may own something. */
+    /** Selects the members that may own a hash. */
     interface Suitable {
         Suitable EVERYBODY = member -> true;
 
         boolean suits(Candidate member);
     }
 
-    /** The owner of a hash, if it takes the message, or whoever does so in its place. */
+    /** The hash's owner, or its fallback, if that member takes the message; else null. */
     static @Nullable Candidate choose(Roster roster, long hash, Suitable suitable, Claim claim) {
         int turn = owner(roster, hash, suitable, claim);
         return turn < 0 ? null : ask(roster, turn, hash, suitable, claim);
     }
 
-    /** Asks the owner, whose turn is known, and whoever may do so in its place. */
+    /** Tries the owner at the given rotation index, and the fallbacks if it is unavailable. */
     static @Nullable Candidate ask(
             Roster roster, int turn, long hash, Suitable suitable, Claim claim) {
         Candidate owner = roster.turn(turn);
@@ -42,11 +43,11 @@ public final class Rendezvous {
         return answer == Answer.TAKES ? owner : null;
     }
 
-    @SuppressWarnings("ReferenceEquality") // there is one everybody
+    @SuppressWarnings("ReferenceEquality") // ALL is a singleton
     private static int owner(Roster roster, long hash, Suitable suitable, Claim claim) {
         Owners known = claim.owners();
-        // While the rules change, shards choose by both among the same members: those of a key
-        // are not those of a hash.
+        // During a strategy change, shards choose by key and by plain hash from the same roster.
+        // Their owners differ, so they need separate cache entries.
         long entry = suitable == Suitable.EVERYBODY ? hash : ~hash;
         int turn = known.get(roster.stamp(), entry);
         if (turn == Owners.UNKNOWN) {
@@ -56,7 +57,7 @@ public final class Rendezvous {
         return turn;
     }
 
-    /** The turn of the owner; negative if nobody suits. */
+    /** The owner's rotation index; negative if no member is eligible. */
     static int heaviest(Roster roster, long hash, Suitable suitable) {
         long[] members = roster.hashes();
         int heaviest = Owners.NOBODY;
@@ -71,7 +72,7 @@ public final class Rendezvous {
         return heaviest;
     }
 
-    /** Asks the others in their order: rare, so it may cost what sorting costs. */
+    /** Tries the other members in order of weight. This is rare, so it can afford a sort. */
     private static @Nullable Candidate next(
             Roster roster, long hash, Suitable suitable, int owner, Claim claim) {
         for (int turn : heaviestFirst(roster, hash)) {
@@ -88,8 +89,8 @@ public final class Rendezvous {
     }
 
     /**
-     * The turns in the order of their weights. Those of different clients are never the same, so
-     * that nodes agree on which members have other turns.
+     * The rotation indexes in descending order of weight. Different clients never have equal
+     * weights, so nodes agree even though their rotations are ordered differently.
      */
     static int[] heaviestFirst(Roster roster, long hash) {
         long[] members = roster.hashes();
@@ -105,7 +106,7 @@ public final class Rendezvous {
         return mix(hash ^ member);
     }
 
-    /** The hash of a topic; those of 32 bits, mixed, serve to spread. */
+    /** A topic's 32-bit hash code, spread over 64 bits. */
     static long hash(TopicName topic) {
         return mix(topic.hashCode());
     }
@@ -129,7 +130,10 @@ public final class Rendezvous {
         return mix(state);
     }
 
-    /** Makes every bit depend on every other; reversible, so nothing collides that did not. */
+    /**
+     * A bijective mixer in which every output bit depends on every input bit, so it adds no
+     * collisions.
+     */
     static long mix(long word) {
         long mixed = (word ^ word >>> 30) * 0xBF58_476D_1CE4_E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D0_49BB_1331_11EBL;

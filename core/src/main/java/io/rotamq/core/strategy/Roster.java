@@ -7,12 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group at one moment: those of this node in the order in which they joined, then
- * those of other nodes, by node and in the order in which they joined. Immutable: readers on any
- * shard see one consistent roster, and a change makes another one.
+ * An immutable snapshot of a group's members, and of its rotation: the members that can currently
+ * be chosen. Local members come first, in the order in which they joined, then those of other
+ * nodes, by node and join order. A change creates a new roster, so every shard reads a consistent
+ * one.
  */
 public final class Roster {
-    /** Places from here on are those of members on other nodes: behind all of this one. */
+    /** The first join position of members on other nodes, which sort after all local ones. */
     public static final long ELSEWHERE = 1L << 62;
 
     private static final AtomicLong STAMPS = new AtomicLong();
@@ -22,7 +23,7 @@ public final class Roster {
     private final Ranks<Candidate> rotation;
     private final long stamp = STAMPS.incrementAndGet();
 
-    /** Made when first asked for; shards that race for it make equal ones. */
+    /** Built on first use; racing shards build equal arrays. */
     private long @Nullable [] hashes;
 
     private Roster(Ranks<Candidate> members, Ranks<Candidate> rotation) {
@@ -30,7 +31,7 @@ public final class Roster {
         this.rotation = rotation;
     }
 
-    /** A new member, at its place. */
+    /** This roster with a new member, at its join position. */
     public Roster with(Candidate member) {
         Ranks<Candidate> turns = member.isInRotation() ? rotation.with(member) : rotation;
         return new Roster(members.with(member), turns);
@@ -45,7 +46,9 @@ public final class Roster {
         return new Roster(members.without(at), turn < 0 ? rotation : rotation.without(turn));
     }
 
-    /** The same members, this one in rotation or not as it is now. */
+    /**
+     * This roster with the member added to or removed from the rotation, as its state now requires.
+     */
     public Roster refreshed(Candidate member) {
         int turn = rotation.find(member.place());
         boolean inRotation = member.isInRotation();
@@ -55,7 +58,7 @@ public final class Roster {
         return new Roster(members, inRotation ? rotation.with(member) : rotation.without(turn));
     }
 
-    /** The same members, those in rotation counted anew. */
+    /** This roster with its rotation recomputed. */
     public Roster refreshed() {
         List<Candidate> turns = new ArrayList<>();
         members.forEach(
@@ -67,17 +70,17 @@ public final class Roster {
         return new Roster(members, Ranks.of(turns));
     }
 
-    /** The same members, of which one takes other messages than before. */
+    /** A copy with a new stamp, for when a member's grant or key filter has changed. */
     public Roster renewed() {
         return new Roster(members, rotation);
     }
 
-    /** Whether some member has this place. */
+    /** Whether a member has this join position. */
     public boolean has(long place) {
         return members.find(place) >= 0;
     }
 
-    /** Whether the group has no session at all. */
+    /** Whether the group has no member, online or offline. */
     public boolean isEmpty() {
         return members.size() == 0;
     }
@@ -86,12 +89,15 @@ public final class Roster {
         return members.size();
     }
 
-    /** Members that have a turn: the connected ones, and those that keep theirs. */
+    /**
+     * The number of members in the rotation: the connected ones, and offline ones that get messages
+     * queued.
+     */
     public int turns() {
         return rotation.size();
     }
 
-    /** How many of them are on this node: they come first. */
+    /** The number of local members in the rotation; they come first. */
     public int locals() {
         int size = rotation.size();
         if (size == 0 || rotation.get(size - 1).place() < ELSEWHERE) {
@@ -109,10 +115,10 @@ public final class Roster {
     }
 
     /**
-     * Where the member of that place has its turn; {@code -1 - i} if it has none and would stand at
-     * {@code i}.
+     * The rotation index of the member with that join position, or {@code -1 - i} if it is not in
+     * the rotation and would be inserted at {@code i}.
      *
-     * @param hint where to look first
+     * @param hint the index to check first
      */
     int find(long place, int hint) {
         return hint < rotation.size() && rotation.get(hint).place() == place
@@ -120,12 +126,12 @@ public final class Roster {
                 : rotation.find(place);
     }
 
-    /** No other roster has it, of whatever group: so what is known of this one can be told. */
+    /** Unique among the rosters of all groups, so it can key cached results. */
     long stamp() {
         return stamp;
     }
 
-    /** Of the members that have a turn, by their turns; not to be changed. */
+    /** The members' hashes by rotation index. The caller must not modify the array. */
     long[] hashes() {
         long[] made = hashes;
         if (made == null) {
@@ -138,7 +144,7 @@ public final class Roster {
         return made;
     }
 
-    /** Whether some connected member lacks nothing but room in its socket. */
+    /** Whether any connected member is blocked by a full socket. */
     public boolean hasBlockedMember() {
         for (int i = 0; i < rotation.size(); i++) {
             if (rotation.get(i).window().peek() == Window.BLOCKED) {

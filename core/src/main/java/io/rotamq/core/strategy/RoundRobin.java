@@ -3,9 +3,8 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor for each publisher: its messages go to every member in turn, beginning with one by
- * chance. The cursor stands behind the member that took the last message, and is gone with the
- * publisher's connection.
+ * Round robin with one cursor per publisher, which starts at a random member. The cursor moves past
+ * the member that took the last message, and is discarded with the publisher's connection.
  */
 final class RoundRobin extends PerPublisher {
     @Override

@@ -4,15 +4,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cursor per group on each node: every member in turn, whoever publishes. A member that cannot
- * take the message is passed over for one full pass, and the cursor then stands behind the member
- * that took it, so that nobody gets a double share.
+ * Round robin with one cursor per group on each node, whoever publishes. Members that cannot take a
+ * message are skipped, and the cursor moves past the member that took it, so that none gets a
+ * double share.
  *
- * <p>The cursor is shared by all shards: an index into the rotation, moved by compare-and-set. When
- * two shards choose at once they get different turns.
+ * <p>The cursor is a rotation index that all shards move by compare-and-set, so two shards that
+ * choose at once start at different members.
  */
 final class RoundRobinPerGroup implements Strategy {
-    /** Nobody was asked yet: whoever is first then has the first turn. */
+    /** The cursor before the first choice, which starts at whichever member is first by then. */
     private static final int UNUSED = -1;
 
     private final AtomicInteger cursor = new AtomicInteger(UNUSED);
@@ -49,7 +49,7 @@ final class RoundRobinPerGroup implements Strategy {
         return Math.max(0, cursor.get());
     }
 
-    /** Keeps the turn with the member whose turn it was, or with the one behind it. */
+    /** Keeps the cursor on the same member or, if that has left, on its successor. */
     @Override
     public void rosterChanges(Roster from, Roster to) {
         int size = from.turns();

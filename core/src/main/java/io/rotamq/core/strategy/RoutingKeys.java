@@ -6,7 +6,7 @@ import io.rotamq.core.port.RoutingKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the routing keys of messages by one rule. Immutable, for all shards. */
+/** Extracts the routing keys of messages by one rule. Immutable, and shared by all shards. */
 public final class RoutingKeys {
     private static final int PAYLOAD_FORMAT = 0x01;
     private static final int USER_PROPERTY = 0x26;
@@ -14,7 +14,7 @@ public final class RoutingKeys {
 
     private final RoutingKey rule;
 
-    /** Of the user property, if that is the rule. */
+    /** The name of the user property, if the rule uses one. */
     private final byte[] name;
 
     public RoutingKeys(RoutingKey rule) {
@@ -25,8 +25,8 @@ public final class RoutingKeys {
                         : new byte[0];
     }
 
-    /** The key of a message; its publisher's client identifier if it has none by the rule. */
-    @SuppressWarnings("ReferenceEquality") // another rule that says the same finds the same again
+    /** The message's key, or its publisher's client identifier if the rule finds none. */
+    @SuppressWarnings("ReferenceEquality") // an equal rule only repeats the extraction
     Key of(Message message) {
         Key known = message.key();
         if (known != null && known.rule() == rule) {
@@ -37,7 +37,7 @@ public final class RoutingKeys {
         return key;
     }
 
-    /** The key as text; a digest stands for one that is very long. */
+    /** The key as text; a very long key is replaced by a digest. */
     public String keyOf(Message message) {
         return of(message).text();
     }
@@ -70,7 +70,9 @@ public final class RoutingKeys {
         return topic.substring(from, to < 0 ? topic.length() : to);
     }
 
-    /** The value of the first user property of that name; the encoding was checked before. */
+    /**
+     * The value of the first user property with that name. The encoding was validated on receipt.
+     */
     private @Nullable String userProperty(byte[] properties) {
         int at = 0;
         while (at < properties.length) {
@@ -92,7 +94,7 @@ public final class RoutingKeys {
         return null;
     }
 
-    /** Behind a string or binary data: two bytes of length, and so many. */
+    /** The index after a string or binary field, which has a two-byte length prefix. */
     private static int behind(byte[] properties, int at) {
         return at
                 + LENGTH

@@ -5,9 +5,9 @@ import io.rotamq.core.strategy.Claim.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each publisher keeps the member it first got, for as long as that member is in rotation. While
- * the member is there but full, the publisher's messages wait for it; what is too large for it goes
- * to another without changing that, and so does what cannot be kept for it while it is away.
+ * Each publisher stays with its first member for as long as that is in the rotation, and its
+ * messages wait while the member is full. A message that is too large for the member, or cannot be
+ * queued while it is offline, goes to another without changing the assignment.
  */
 final class Sticky extends PerPublisher {
     private final InitialPick pick;
@@ -41,7 +41,7 @@ final class Sticky extends PerPublisher {
         return message.publisher().clientId();
     }
 
-    /** Asks all but {@code asked}, in the order of the first pick. */
+    /** Tries all members except {@code asked}, in the order that the initial pick defines. */
     private @Nullable Candidate pick(
             Roster roster,
             Message message,

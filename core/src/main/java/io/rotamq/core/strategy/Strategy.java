@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Strategy {
     /**
-     * Asks members of the roster through {@code claim}, each at most once, until one takes the
+     * Tries members of the roster through {@code claim}, each at most once, until one takes the
      * message.
      *
-     * @return the member that took it; null if nobody can now
+     * @return the member that took it; null if none can now
      */
     @Nullable Candidate choose(Roster roster, Message message, Claim claim);
 
     /**
-     * What waits in one line when nobody can take it: messages with equal lines keep their order,
-     * those with others may pass them. A strategy without affinity has one line for all.
+     * The key of the message's backlog queue. Messages with equal keys keep their order, and others
+     * may overtake them. A strategy without affinity uses one queue.
      */
     default Object line(Message message) {
         return Strategy.class;
@@ -28,12 +28,12 @@ public interface Strategy {
         return false;
     }
 
-    /** Who is next, or active; null if that depends on the message. Asked by any thread. */
+    /** The next or active member; null if that depends on the message. Any thread. */
     default @Nullable Candidate next(Roster roster) {
         return null;
     }
 
-    /** The turn that is next, if the group has one cursor; else -1. Asked by any thread. */
+    /** The next rotation index, if the group has one cursor; else -1. Any thread. */
     default long cursor() {
         return -1;
     }
@@ -45,13 +45,15 @@ public interface Strategy {
         return this;
     }
 
-    /** The roster changed; called by one shard at a time, before others see the new one. */
+    /**
+     * The roster is being replaced. Called by one shard at a time, before others see the new one.
+     */
     void rosterChanges(Roster from, Roster to);
 
-    /** The group has ended or has another strategy from now on. */
+    /** The group has ended or has switched to another strategy. */
     default void retire() {}
 
-    /** Whether it is used no more, so that what publishers keep for it can go. */
+    /** Whether it is no longer used, so that publishers can discard their cursors for it. */
     default boolean hasRetired() {
         return false;
     }

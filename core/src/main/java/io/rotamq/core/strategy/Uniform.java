@@ -3,9 +3,9 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any member, each as likely as the others; who is passed over leaves its share to all others
- * alike. With {@code local} those of this node come first, and only when none of them can take the
- * message those of other nodes.
+ * Chooses a member uniformly at random; a skipped member's share is spread evenly over the others.
+ * With the {@code local} strategy, members on other nodes are tried only if no local one can take
+ * the message.
  */
 final class Uniform implements Strategy {
     private final boolean localFirst;
@@ -35,7 +35,10 @@ final class Uniform implements Strategy {
         return size == 1 ? null : others(roster, from, size, first, claim);
     }
 
-    /** Everybody else, by steps of a length that meets each once: no neighbour inherits it all. */
+    /**
+     * Visits the others with a random coprime step, so that no neighbour inherits a skipped
+     * member's share.
+     */
     private static @Nullable Candidate others(
             Roster roster, int from, int size, int first, Claim claim) {
         int step = step(size, claim.chance());
@@ -72,6 +75,6 @@ final class Uniform implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // Chance remembers nobody.
+        // Random choice has no state.
     }
 }

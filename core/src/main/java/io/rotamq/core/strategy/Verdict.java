@@ -2,19 +2,21 @@ package io.rotamq.core.strategy;
 
 import java.util.List;
 
-/** What a strategy decided about one message, and why: the explanation of a delivery. */
+/** A strategy's decision about one message, with the reasons that explain it. */
 public sealed interface Verdict {
-    /** Who could not take it, in the order in which they were asked. */
+    /** The members that could not take the message, in the order in which they were tried. */
     List<Passed> passedOver();
 
     record Passed(Candidate member, PassOver reason) {}
 
     record Chosen(Candidate member, List<Passed> passedOver) implements Verdict {}
 
-    /** Its owner is there but full, and affinity and order win: the message waits for it. */
+    /**
+     * The message waits for a member that is connected but full, to preserve affinity and order.
+     */
     record Awaits(Candidate owner, List<Passed> passedOver) implements Verdict {}
 
-    /** No member takes messages of this routing key: it is skipped. */
+    /** No member accepts the message's routing key, so it is dropped. */
     record KeyFiltered() implements Verdict {
         @Override
         public List<Passed> passedOver() {

@@ -3,17 +3,15 @@ package io.rotamq.core.strategy;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The free delivery credit of one session, in one atomic word that every shard may claim from. One
- * of the few pieces of memory that shards share.
+ * A session's free delivery credit, in one atomic word from which every shard can claim.
  *
- * <p>The word holds the credit (24 bits), a flag for a socket without room, a flag for a session
- * without connection, and an epoch that rises when the connection changes: a claim carries the
- * epoch under which it was made, so that a message that was under way when the connection broke
- * does not spend credit of the next one. Only the session's own shard opens, closes, blocks and
- * releases [MQTT-4.9.0-1].
+ * <p>The word holds the credit (24 bits), a flag for a full socket, a flag for an offline session,
+ * and an epoch that increases when the connection changes. A claim carries its epoch, so a message
+ * that was in transit when a connection closed does not use the next one's credit. Only the
+ * session's own shard opens, closes, blocks and releases [MQTT-4.9.0-1].
  */
 public final class Window {
-    /** Results of {@link #claim()} below zero. */
+    /** With {@link #BLOCKED} and {@link #OFFLINE}, the negative results of {@link #claim()}. */
     public static final long FULL = -1;
 
     public static final long BLOCKED = -2;
@@ -26,7 +24,7 @@ public final class Window {
 
     private final AtomicLong word = new AtomicLong(OFFLINE_FLAG);
 
-    /** Takes one credit: the epoch, not negative, or why not. */
+    /** Takes one credit. Returns the epoch, or a negative reason for the refusal. */
     public long claim() {
         while (true) {
             long w = word.get();
@@ -40,19 +38,19 @@ public final class Window {
         }
     }
 
-    /** Like {@link #claim()} without taking anything, for deliveries at QoS 0. */
+    /** Like {@link #claim()}, but takes no credit; for QoS 0 deliveries. */
     public long peek() {
         long w = word.get();
         long refusal = refusal(w);
         return refusal < 0 ? refusal : w >>> EPOCH_SHIFT;
     }
 
-    /** Credit that may be claimed now, room in the socket aside; 0 without a connection. */
+    /** The unclaimed credit, even if the socket is full; 0 while offline. */
     public int free() {
         return (int) (word.get() & CREDIT);
     }
 
-    /** Credit of which some can be claimed now; 0 if there is none, whatever the reason. */
+    /** The credit that can be claimed now; 0 while the socket is full or the session is offline. */
     public int room() {
         long w = word.get();
         return refusal(w) < 0 ? 0 : (int) (w & CREDIT);
@@ -62,16 +60,18 @@ public final class Window {
         return word.get() >>> EPOCH_SHIFT;
     }
 
-    /** Gives one credit back; true if there was none before, so that somebody may wait for it. */
+    /**
+     * Returns one credit; true if there was none before, so that a backlog may be waiting for it.
+     */
     public boolean release() {
         return (word.getAndIncrement() & CREDIT) == 0;
     }
 
     /**
-     * So much credit more, or less as far as nobody has claimed it. Of a session on another node,
-     * of which this one has only a view; of an epoch that is not closed.
+     * Adds credit, or removes unclaimed credit. Only for the open window of a session on another
+     * node, of which this node has an estimate.
      *
-     * @return how much it really was
+     * @return the change that was actually made
      */
     public int adjust(int more) {
         while (true) {
@@ -84,27 +84,27 @@ public final class Window {
         }
     }
 
-    /** A connection begins with so much credit. */
+    /** Starts a new epoch for a connection with that much credit. */
     public void open(int credit) {
         word.set((epoch() + 1) << EPOCH_SHIFT | credit);
     }
 
     /**
-     * The connection is gone, but not yet for those who choose: until {@link #close} or {@link
-     * #open} the session looks full, so that nothing passes by what it is about to give back.
+     * Removes all credit after a disconnection. Until {@link #close} or {@link #open} the session
+     * looks full rather than offline, so that no message overtakes those it is about to return.
      *
-     * @return the credit that nobody has claimed
+     * @return the credit that was unclaimed
      */
     public int suspend() {
         return (int) (word.getAndUpdate(w -> w & ~CREDIT) & CREDIT);
     }
 
-    /** The connection is gone; claims in flight belong to an old epoch from now on. */
+    /** Marks the session offline and starts a new epoch, which invalidates outstanding claims. */
     public void close() {
         word.set((epoch() + 1) << EPOCH_SHIFT | OFFLINE_FLAG);
     }
 
-    /** Whether the socket has no room. */
+    /** Sets whether the socket is full. */
     public void block(boolean blocked) {
         if (blocked) {
             word.getAndUpdate(w -> w | BLOCKED_FLAG);

@@ -1,7 +1,10 @@
 /**
- * Whose turn it is: the strategies, the roster of a group that they choose from, the window that a
- * choice takes its credit from, and what they know of messages and publishers. Nothing here knows
- * what becomes of a message that nobody can take.
+ * The strategies that choose a group's member for a message, and their inputs: the roster, the
+ * members' credit windows, and the message with its publisher. Start at {@link
+ * io.rotamq.core.strategy.Strategy}. Backlogs belong to {@code core.share}.
+ *
+ * <p>{@code Message} and {@code Publisher} are used throughout the core. They stay in this package
+ * because released modules link to them by these names.
  */
 @NullMarked
 package io.rotamq.core.strategy;
