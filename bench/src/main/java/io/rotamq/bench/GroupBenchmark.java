@@ -1,19 +1,19 @@
 package io.rotamq.bench;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
+import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -102,7 +102,7 @@ public class GroupBenchmark {
     }
 
     @Benchmark
-    public @Nullable Brake choose() {
+    public @Nullable Backpressure choose() {
         next = next + 1 & PUBLISHERS - 1;
         return dispatcher.publish(group, messages[next], null);
     }
@@ -159,10 +159,10 @@ public class GroupBenchmark {
                 Grant grant,
                 Message message,
                 long epoch,
-                @Nullable Hold hold,
-                @Nullable Keep keep) {
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep) {
             member.recipient().window().release();
-            if (hold != null && !owner.releases(hold)) {
+            if (hold != null && !owner.tryUnlock(hold)) {
                 throw new IllegalStateException("nothing waits here");
             }
         }
@@ -173,17 +173,17 @@ public class GroupBenchmark {
         }
 
         @Override
-        public void enqueue(Group to, Message message, @Nullable Keep keep) {
+        public void enqueue(Group to, Message message, @Nullable MessageRef keep) {
             owner.enqueue(to, message, keep);
         }
 
         @Override
-        public void taken(Offer offer) {
+        public void offerTaken(RedeliveryOffer offer) {
             throw new IllegalStateException("nothing is offered here");
         }
 
         @Override
-        public void relieved(Brake group) {
+        public void backpressureReleased(Backpressure group) {
             throw new IllegalStateException("the group is never behind");
         }
     }

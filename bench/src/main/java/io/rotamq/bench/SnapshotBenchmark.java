@@ -3,7 +3,7 @@ package io.rotamq.bench;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
@@ -64,7 +64,8 @@ public class SnapshotBenchmark {
     private static final class Worker implements Recipient {
         private final String clientId;
         private final Window window = new Window();
-        private final Attachment attachment = new Attachment("192.0.2.1:40000", 100);
+        private final ConnectionDetails connectionDetails =
+                new ConnectionDetails("192.0.2.1:40000", 100);
 
         private Worker(String clientId) {
             this.clientId = clientId;
@@ -92,8 +93,8 @@ public class SnapshotBenchmark {
         }
 
         @Override
-        public Attachment attachment() {
-            return attachment;
+        public ConnectionDetails connectionDetails() {
+            return connectionDetails;
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.connection.ClientConnection;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 
@@ -44,7 +44,7 @@ public final class Client {
     }
 
     /** A group has released its back-pressure; true if the client is no longer throttled. */
-    public boolean relieved(Brake brake) {
-        return connection.relieved(brake);
+    public boolean relieved(Backpressure brake) {
+        return connection.backpressureReleased(brake);
     }
 }

@@ -5,7 +5,7 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.LocalNode;
-import io.rotamq.core.durable.Numbers;
+import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.latency.Histogram;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
@@ -32,11 +32,11 @@ import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retained.RetainedVersions;
 import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.rule.Rulebook;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
 import io.rotamq.core.stream.Streams;
@@ -70,7 +70,7 @@ public final class Node {
     private final MemoryBudget memory;
     private final MemoryBudget sessionMemory;
     private final SessionDirectory directory;
-    private final Numbers numbers = new Numbers();
+    private final IdGenerator numbers = new IdGenerator();
     private final AtomicLong durableShards = new AtomicLong();
 
     private final @Nullable Cluster cluster;
@@ -217,7 +217,7 @@ public final class Node {
 
         @Override
         public void wantsWork(Group group) {
-            if (group.requestsDrain()) {
+            if (group.requestDrain()) {
                 shards[group.owner()].post(new Task.Drain(group));
             }
         }
@@ -226,7 +226,7 @@ public final class Node {
         public void wantsWork(Member member) {
             if (!member.group().hasAffinity()) {
                 wantsWork(member.group());
-            } else if (member.requestsDrain()) {
+            } else if (member.requestDrain()) {
                 shards[member.group().owner()].post(new Task.Serve(member));
             }
         }
@@ -254,12 +254,12 @@ public final class Node {
 
     private final class Mailboxes implements BacklogRecovery.GroupMailboxes {
         @Override
-        public void enqueue(Group group, Pending next) {
-            shards[group.owner()].post(new Task.Enqueue(group, next.message(), next.keep()));
+        public void enqueue(Group group, BacklogEntry next) {
+            shards[group.owner()].post(new Task.Enqueue(group, next.message(), next.ref()));
         }
 
         @Override
-        public void takeBack(Group group, List<Pending> messages) {
+        public void requeue(Group group, List<BacklogEntry> messages) {
             shards[group.owner()].post(new Task.TakeBack(group, messages));
         }
     }
@@ -393,7 +393,7 @@ public final class Node {
      * Deliveries in flight finish unchanged.
      */
     public synchronized void regroup(GroupRules rules) {
-        routes.regroup(rules, this::regrouped);
+        routes.reconfigure(rules, this::regrouped);
     }
 
     private void regrouped(Group group, GroupSettings before) {
@@ -458,7 +458,7 @@ public final class Node {
     }
 
     /** Numbers for what is stored. */
-    Numbers numbers() {
+    IdGenerator numbers() {
         return numbers;
     }
 

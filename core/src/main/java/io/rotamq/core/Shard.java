@@ -38,11 +38,11 @@ import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedWriter;
 import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.session.PlainRoutes;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.mqtt.Publish;
@@ -68,7 +68,7 @@ public final class Shard {
     private final Mailbox mailbox;
     private final ShardPort port;
     private final ShardStorage storage;
-    private final PlainRoutes plain;
+    private final PlainSubscriptionIndex plain;
     private final GroupOwner groups;
     private final MessageSequence sequence;
     private final RetainedWriter retained;
@@ -96,7 +96,7 @@ public final class Shard {
         this.storage = new ShardStorage(openArchive(ports.store()));
         this.clusterShard = cluster == null ? null : new ClusterShard(port, cluster);
         boolean merge = node.settings().protocol().mergeOverlaps();
-        this.plain = new PlainRoutes(routes, index, merge, seed, ports.authorizer());
+        this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, node.memory(), seed + index);
         this.groups = new GroupOwner(port, dispatcher, meter, node.memory());
         this.sequence = new MessageSequence(index, node.identities(index));
@@ -117,10 +117,10 @@ public final class Shard {
         this.connections = newConnections(ports);
     }
 
-    private @Nullable Archive openArchive(@Nullable Store store) {
+    private @Nullable MessageStore openArchive(@Nullable Store store) {
         return store == null
                 ? null
-                : new Archive(
+                : new MessageStore(
                         new Journal(store, new JournalHome(), meter.latencies()),
                         node.numbers(),
                         clock,
@@ -134,7 +134,7 @@ public final class Shard {
                 new MatchCache(node.routes()),
                 new StreamMatcher(node.streams()),
                 new Admission(dispatcher, node.memory(), storage, port),
-                new Persistence(storage.archive(), port, retained),
+                new Persistence(storage.messageStore(), port, retained),
                 new FanOut(loop, port, plain, dispatcher, clusterShard));
     }
 
@@ -324,7 +324,7 @@ public final class Shard {
         return storage;
     }
 
-    PlainRoutes plain() {
+    PlainSubscriptionIndex plain() {
         return plain;
     }
 
@@ -381,14 +381,14 @@ public final class Shard {
         new SessionlessPublish(pipeline, throttled, meter, callback).publish(publish, publisher);
     }
 
-    private final class JournalHome implements Journal.Home {
+    private final class JournalHome implements Journal.Host {
         @Override
         public void wake() {
             mailbox.wake();
         }
 
         @Override
-        public void landed(Journal.Flight flight) {
+        public void completed(Journal.SubmittedBatch flight) {
             mailbox.post(new Task.BatchCompleted(flight));
         }
     }

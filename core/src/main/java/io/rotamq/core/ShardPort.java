@@ -4,9 +4,9 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame.Version;
@@ -18,16 +18,16 @@ import io.rotamq.core.publish.PublishPort;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Archive;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
-import io.rotamq.core.share.Hold;
-import io.rotamq.core.share.KeyHolds;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
-import io.rotamq.core.share.Pending;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
@@ -74,42 +74,42 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public @Nullable Archive archive() {
-        return shard.storage().archive();
+    public @Nullable MessageStore messageStore() {
+        return shard.storage().messageStore();
     }
 
     @Override
-    public void drop(@Nullable Keep keep) {
-        Archive archive = shard.storage().archive();
+    public void drop(@Nullable MessageRef keep) {
+        MessageStore archive = shard.storage().messageStore();
         if (keep != null && archive != null) {
             archive.drop(keep);
         }
     }
 
     @Override
-    public void durableBegins() {
+    public void durableSessionStarted() {
         if (durableSessions++ == 0) {
             node.durableShards().getAndUpdate(bits -> bits | 1L << shard.index());
         }
     }
 
     @Override
-    public void durableEnds() {
+    public void durableSessionEnded() {
         if (--durableSessions == 0) {
             node.durableShards().getAndUpdate(bits -> bits & ~(1L << shard.index()));
         }
     }
 
     @Override
-    public void awaits(Session session, Stored stored) {
+    public void awaitCommit(Session session, StoredMessage stored) {
         awaiting.add(session);
-        if (!stored.isAwaitedBy(shard.index())) {
+        if (!stored.notifyOnCommit(shard.index())) {
             shard.post(new Task.Committed(stored));
         }
     }
 
     @Override
-    public void purges(Session session) {
+    public void schedulePurges(Session session) {
         purged.add(session);
     }
 
@@ -129,7 +129,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     void confirmed() {
         List<Session> waiting = List.copyOf(awaiting);
         awaiting.clear();
-        waiting.forEach(Session::proceed);
+        waiting.forEach(Session::sendCommitted);
         if (shard.clusterShard() != null) {
             crossing().confirmed();
         }
@@ -162,8 +162,8 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep) {
+            @Nullable KeyLock hold,
+            @Nullable MessageRef keep) {
         if (!(member.recipient() instanceof Session session)) {
             crossing().deliver(member, grant, message, epoch, hold, keep);
         } else if (session.shard() == shard.index() && !shard.hasMail()) {
@@ -188,7 +188,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void hasRoom(Session session) {
+    public void sendCreditUpdate(Session session) {
         crossing().windowReopened(session);
     }
 
@@ -199,9 +199,9 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void takeBackLater(Group group, Pending pending) {
-        group.rises(pending.message());
-        node.memory().charge(Pending.cost(pending.message()));
+    public void takeBackLater(Group group, BacklogEntry pending) {
+        group.addPending(pending.message());
+        node.memory().charge(BacklogEntry.cost(pending.message()));
         shard.send(group.owner(), new Task.TakeBack(group, List.of(pending)));
     }
 
@@ -250,7 +250,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void enqueue(Group group, Message message, @Nullable Keep keep) {
+    public void enqueue(Group group, Message message, @Nullable MessageRef keep) {
         if (group.owner() == shard.index() && !shard.hasMail()) {
             shard.groupOwner().enqueue(group, message, keep);
         } else {
@@ -259,13 +259,13 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void taken(Offer offer) {
+    public void offerTaken(RedeliveryOffer offer) {
         Session holder = (Session) offer.holder();
         shard.send(holder.shard(), new Task.TakenOver(holder, offer));
     }
 
     @Override
-    public void relieved(Brake brake) {
+    public void backpressureReleased(Backpressure brake) {
         Task relieved = new Task.ResumePublishers(brake);
         for (int i = 0; i < node.shards(); i++) {
             shard.send(i, relieved);
@@ -277,54 +277,54 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
      * group is of this shard, so that it comes before what waits in the mailbox.
      */
     @Override
-    public void giveBack(Group group, List<Pending> messages) {
-        for (Pending pending : messages) {
-            group.rises(pending.message());
-            node.memory().charge(Pending.cost(pending.message()));
+    public void returnToGroup(Group group, List<BacklogEntry> messages) {
+        for (BacklogEntry pending : messages) {
+            group.addPending(pending.message());
+            node.memory().charge(BacklogEntry.cost(pending.message()));
         }
         if (group.owner() == shard.index() && !shard.groupOwner().isBusy()) {
-            shard.groupOwner().takeBack(group, messages);
+            shard.groupOwner().requeue(group, messages);
         } else {
             shard.send(group.owner(), new Task.TakeBack(group, messages));
         }
     }
 
     @Override
-    public void wantsWork(Group group) {
-        if (group.requestsDrain()) {
+    public void requestDispatch(Group group) {
+        if (group.requestDrain()) {
             shard.signal(group.owner(), new Task.Drain(group));
         }
     }
 
     /** Without affinity any member does, so that one request is enough for all. */
     @Override
-    public void wantsWork(Member member) {
+    public void requestDispatch(Member member) {
         Group group = member.group();
         if (!group.hasAffinity()) {
-            wantsWork(group);
-        } else if (member.requestsDrain()) {
+            requestDispatch(group);
+        } else if (member.requestDrain()) {
             shard.signal(group.owner(), new Task.Serve(member));
         }
     }
 
     /** The key's next delivery is deferred: it may go to the calling session. */
     @Override
-    public void over(Hold hold) {
+    public void unlock(KeyLock hold) {
         Group group = hold.group();
-        if (group.owner() != shard.index() || !shard.groupOwner().releases(hold)) {
+        if (group.owner() != shard.index() || !shard.groupOwner().tryUnlock(hold)) {
             shard.signal(group.owner(), new Task.Unlock(hold));
         }
     }
 
     @Override
-    public @Nullable Hold adopt(Group group, Message message) {
-        if (!group.hasLanes()) {
+    public @Nullable KeyLock adoptLock(Group group, Message message) {
+        if (!group.ordersByKey()) {
             return null;
         }
-        Hold hold = KeyHolds.of(group, message);
+        KeyLock hold = ClusterKeyLocks.of(group, message);
         if (group.owner() == shard.index()) {
             // What the session gives back does not pass the mailbox either.
-            shard.groupOwner().keyHolds().adopt(hold);
+            shard.groupOwner().keyLocks().adopt(hold);
         } else {
             shard.send(group.owner(), new Task.AdoptLock(hold));
         }
@@ -332,12 +332,12 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void depart(Hold hold) {
+    public void migrateLock(KeyLock hold) {
         shard.send(hold.group().owner(), new Task.LockMigrated(hold));
     }
 
     @Override
-    public void freed(Group group, long identity) {
+    public void reportUnlocked(Group group, long identity) {
         crossing().keyQueues().sendUnlock(group, identity);
     }
 
@@ -347,12 +347,12 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void returned(Group group) {
+    public void resumeDispatch(Group group) {
         shard.send(group.owner(), new Task.Returned(group));
     }
 
     @Override
-    public void ended(Group group) {
+    public void groupEnded(Group group) {
         shard.send(group.owner(), new Task.Drain(group));
     }
 
@@ -363,7 +363,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
 
     @Override
     public boolean hasPersistentSubscriber(int target, TopicName topic) {
-        return node.shard(target).plain().owesDurably(topic);
+        return node.shard(target).plain().hasDurableSubscriber(topic);
     }
 
     @Override
@@ -377,7 +377,7 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     }
 
     @Override
-    public void committed(Stored stored) {
+    public void committed(StoredMessage stored) {
         for (long rest = stored.confirm(); rest != 0; rest &= rest - 1) {
             shard.send(Long.numberOfTrailingZeros(rest), new Task.Committed(stored));
         }
@@ -415,25 +415,25 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
             case Task.Unclaim(var member, var epoch) -> sessionOf(member).unclaim(epoch);
             case Task.Enqueue(var group, var message, var keep) ->
                     groups().enqueue(group, message, keep);
-            case Task.TakeBack(var group, var messages) -> groups().takeBack(group, messages);
+            case Task.TakeBack(var group, var messages) -> groups().requeue(group, messages);
             case Task.Drain(var group) -> {
-                group.drainBegins();
+                group.beginDrain();
                 groups().drain(group);
             }
-            case Task.Returned(var group) -> groups().returned(group);
+            case Task.Returned(var group) -> groups().resumeDispatch(group);
             case Task.Serve(var member) -> {
-                member.drainBegins();
-                groups().serve(member);
+                member.beginDrain();
+                groups().dispatchTo(member);
             }
-            case Task.Unlock(var hold) -> groups().release(hold);
-            case Task.AdoptLock(var hold) -> groups().keyHolds().adopt(hold);
-            case Task.LockMigrated(var hold) -> groups().keyHolds().depart(hold);
-            case Task.RulesChanged(var member) -> sessionOf(member).reconsider(member);
-            case Task.TakenOver(var holder, var offer) -> holder.taken(offer);
-            case Task.ResumePublishers(var brake) -> throttled.relieved(brake);
+            case Task.Unlock(var hold) -> groups().unlock(hold);
+            case Task.AdoptLock(var hold) -> groups().keyLocks().adopt(hold);
+            case Task.LockMigrated(var hold) -> groups().keyLocks().migrated(hold);
+            case Task.RulesChanged(var member) -> sessionOf(member).policyChanged(member);
+            case Task.TakenOver(var holder, var offer) -> holder.offerTaken(offer);
+            case Task.ResumePublishers(var brake) -> throttled.backpressureReleased(brake);
             case Task.Kick(var clientId) -> shard.lifecycle().kick(clientId);
             case Task.Run(var action) -> action.run();
-            case Task.BatchCompleted(var flight) -> flight.settle();
+            case Task.BatchCompleted(var flight) -> flight.complete();
             case Task.RecordsSubmitted(var commit) -> commit.complete();
             case Task.Committed(var _) -> confirmed();
         }
@@ -442,10 +442,10 @@ final class ShardPort implements LocalShard, GroupPort, PublishPort {
     private void deliverPlain(Message message) {
         shard.plain().deliver(message);
         // The publisher's commit may be waiting for this shard's delivery records.
-        Stored stored = message.stored();
-        Archive archive = archive();
+        StoredMessage stored = message.stored();
+        MessageStore archive = messageStore();
         if (stored != null && archive != null && stored.expects(index())) {
-            archive.journal().afterHanding(stored::handOver);
+            archive.journal().afterSubmit(stored::shardSubmitted);
         }
     }
 

@@ -1,16 +1,16 @@
 package io.rotamq.core;
 
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
-import io.rotamq.core.share.Pending;
+import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
@@ -27,18 +27,18 @@ sealed interface Task {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep)
+            @Nullable KeyLock hold,
+            @Nullable MessageRef keep)
             implements Task {}
 
     /** Releases an unused credit that was claimed for a member on this shard. */
     record Unclaim(Member member, long epoch) implements Task {}
 
     /** A message for the backlog of a group that this shard owns. */
-    record Enqueue(Group group, Message message, @Nullable Keep keep) implements Task {}
+    record Enqueue(Group group, Message message, @Nullable MessageRef keep) implements Task {}
 
     /** Returns messages that a member did not finish to their group. */
-    record TakeBack(Group group, List<Pending> messages) implements Task {}
+    record TakeBack(Group group, List<BacklogEntry> messages) implements Task {}
 
     /** Dispatches a group's backlog, or cleans up a group that has ended. */
     record Drain(Group group) implements Task {}
@@ -50,34 +50,34 @@ sealed interface Task {
     record Serve(Member member) implements Task {}
 
     /** Unlocks the routing key of a delivery that has ended. */
-    record Unlock(Hold hold) implements Task {}
+    record Unlock(KeyLock hold) implements Task {}
 
     /** Locks the routing key of a delivery that began on another node. */
-    record AdoptLock(Hold hold) implements Task {}
+    record AdoptLock(KeyLock hold) implements Task {}
 
     /** Marks a key lock as remote, because its delivery has migrated to another node. */
-    record LockMigrated(Hold hold) implements Task {}
+    record LockMigrated(KeyLock hold) implements Task {}
 
     /** Applies changed group rules to a member whose client may be offline. */
     record RulesChanged(Member member) implements Task {}
 
     /** Another member has taken over a message that a member on this shard had not acknowledged. */
-    record TakenOver(Session holder, Offer offer) implements Task {}
+    record TakenOver(Session holder, RedeliveryOffer offer) implements Task {}
 
     /** Resumes the publishers that this back-pressure had throttled. */
-    record ResumePublishers(Brake brake) implements Task {}
+    record ResumePublishers(Backpressure brake) implements Task {}
 
     /** An operator removes a session. */
     record Kick(String clientId) implements Task {}
 
     /** The store has reported the outcome of one of this shard's batches. */
-    record BatchCompleted(Journal.Flight flight) implements Task {}
+    record BatchCompleted(Journal.SubmittedBatch flight) implements Task {}
 
     /** Every shard has submitted its records of a message that was published on this shard. */
     record RecordsSubmitted(PendingCommit commit) implements Task {}
 
     /** A message is committed, so the deliveries that wait for it can proceed. */
-    record Committed(Stored stored) implements Task {}
+    record Committed(StoredMessage stored) implements Task {}
 
     /** Runs an action on the shard's event loop. */
     record Run(Runnable action) implements Task {}

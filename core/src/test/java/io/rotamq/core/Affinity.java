@@ -72,7 +72,7 @@ final class Affinity {
     }
 
     void sent(Published message, Group group, ModelSession to) {
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         if (!regime.isLatest(message)
                 || !simulation.fitsAll(message)
                 || isKept(regime, group, message)) {
@@ -93,7 +93,7 @@ final class Affinity {
     }
 
     /** A member that is away and keeps its turn owns what it can keep, others the rest. */
-    private boolean isKept(Regime regime, Group group, Published message) {
+    private boolean isKept(PolicyModel regime, Group group, Published message) {
         if (regime.isSkipping()) {
             return false;
         }
@@ -110,7 +110,7 @@ final class Affinity {
         return false;
     }
 
-    private void checkStays(Regime regime, Of of, Published message, ModelSession to) {
+    private void checkStays(PolicyModel regime, Of of, Published message, ModelSession to) {
         Owner owner = owners.get(of);
         if (owner != null) {
             tried++;

@@ -81,7 +81,7 @@ final class Aftermath {
                     session);
             Session core = core(record.clientId());
             simulation.check(
-                    core != null && core.number() == record.id(), "not restored: %s", session);
+                    core != null && core.storeId() == record.id(), "not restored: %s", session);
             simulation.restored(session, core);
             session.losses++;
             session.lastPacketId = 0;
@@ -157,12 +157,12 @@ final class Aftermath {
         for (Map.Entry<Integer, Published> owned : List.copyOf(session.inbound.entrySet())) {
             int id = owned.getKey();
             Published message = owned.getValue();
-            InboundRecord record = new InboundRecord(session.core.number(), id);
+            InboundRecord record = new InboundRecord(session.core.storeId(), id);
             simulation.check(
-                    session.core.state().owns(id) == entries.inbound.contains(record),
+                    session.core.state().awaitsPubrel(id) == entries.inbound.contains(record),
                     "inbound %s is not as in the store",
                     id);
-            if (!session.core.state().owns(id)) {
+            if (!session.core.state().awaitsPubrel(id)) {
                 simulation.check(
                         !message.safe || message.refused, "acknowledged, not owned: %s", message);
                 simulation.check(!entries.hasMessage(message), "stored, not owned: %s", message);
@@ -171,7 +171,7 @@ final class Aftermath {
         }
         for (InboundRecord record : entries.inbound) {
             int id = record.packetId();
-            if (record.session() == session.core.number() && !session.inbound.containsKey(id)) {
+            if (record.session() == session.core.storeId() && !session.inbound.containsKey(id)) {
                 Published released = session.releasing.get(id);
                 simulation.check(released != null, "PUBCOMP was sent, and yet owned: %s", id);
                 session.inbound.put(id, released);
@@ -227,7 +227,7 @@ final class Aftermath {
                     obligation);
             if (delivery != null) {
                 goesOn(obligation, delivery);
-            } else if (waiting != null && waiting.begun()) {
+            } else if (waiting != null && waiting.maybeSent()) {
                 // Nobody else may have it; counted in the new process.
                 obligation.closed = true;
             } else if (waiting != null) {
@@ -279,17 +279,17 @@ final class Aftermath {
     private void goesOn(Obligation obligation, DeliveryRecord record) {
         Exchange holder = obligation.holder;
         ModelSession session = Objects.requireNonNull(simulation.stored(record.session()));
-        int qos = Math.min(obligation.message.qos, record.terms().qos());
+        int qos = Math.min(obligation.message.qos, record.options().qos());
         if (!simulation.sessions.contains(session)) {
             // Of a session that ended: its group has what it had, but for begun QoS 2.
             begins(obligation);
             obligation.closed =
-                    obligation.group == null || (qos == 2 && record.stage() != Stage.WAITING);
+                    obligation.group == null || (qos == 2 && record.stage() != Stage.QUEUED);
             obligation.lost = obligation.closed;
             obligation.waived = obligation.closed;
             return;
         }
-        if (record.stage() == Stage.WAITING) {
+        if (record.stage() == Stage.QUEUED) {
             simulation.check(
                     holder == null || holder.qos < 2,
                     "sent at QoS 2, but not written down: %s",
@@ -335,10 +335,10 @@ final class Aftermath {
             if (message != null
                     && session != null
                     && simulation.sessions.contains(session)
-                    && record.stage() != Stage.WAITING) {
+                    && record.stage() != Stage.QUEUED) {
                 Obligation obligation =
-                        Obligation.to(message, session, record.terms().identifiers()[0]);
-                obligation.replayed = record.terms().replayed();
+                        Obligation.to(message, session, record.options().identifiers()[0]);
+                obligation.replayed = record.options().replayed();
                 message.obligations.add(obligation);
                 simulation.ledger.obligations.add(obligation);
                 goesOn(obligation, record);

@@ -95,13 +95,13 @@ final class Entries {
 
     private static boolean isTo(
             Obligation obligation, ModelSession session, DeliveryRecord record) {
-        int[] identifiers = record.terms().identifiers();
+        int[] identifiers = record.options().identifiers();
         boolean same =
                 obligation.identifier == 0
                         || Arrays.stream(identifiers).anyMatch(i -> i == obligation.identifier);
         return obligation.session == session
                 && same
-                && obligation.replayed == record.terms().replayed();
+                && obligation.replayed == record.options().replayed();
     }
 
     private static boolean isOf(Obligation obligation, String group) {

@@ -60,7 +60,7 @@ final class Exchange {
                                 other ->
                                         other == failed
                                                 || (other.obligation.group == group
-                                                        && group.hasSuccession()))
+                                                        && group.ordersAcrossMembers()))
                         .forEach(other -> other.mayBeWithdrawn = true);
             }
         }

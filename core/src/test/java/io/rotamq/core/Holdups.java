@@ -32,7 +32,7 @@ final class Holdups {
     }
 
     private void note(Group group, ModelSession idle) {
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         int changed = simulation.affinity.changed(group);
         if (group.snapshot().waiting().retrying() > 0 && group.hasAffinity()) {
             // Messages wait for the delayed retry, not for the idle client.
@@ -67,7 +67,7 @@ final class Holdups {
     }
 
     /** Whether an earlier message of its key is under way to somebody, or waits for him. */
-    private boolean isKeyHeld(Group group, Regime regime, Obligation obligation) {
+    private boolean isKeyHeld(Group group, PolicyModel regime, Obligation obligation) {
         String key = regime.key(obligation.message);
         int accepted = obligation.message.accepted;
         return simulation.keys.open(group).stream()

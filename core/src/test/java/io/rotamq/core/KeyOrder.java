@@ -79,7 +79,7 @@ final class KeyOrder {
                 "%s comes back after %s",
                 obligation,
                 obligation.overtaking);
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         Published message = obligation.message;
         if (!regime.isKeyShared() || !regime.isNew(message)) {
             return;
@@ -126,7 +126,7 @@ final class KeyOrder {
      * strategies where one member has all of a line.
      */
     void succeeds(Obligation obligation, Group group, ModelSession to) {
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         Published message = obligation.message;
         boolean ordered =
                 switch (regime.strategy()) {
@@ -160,7 +160,7 @@ final class KeyOrder {
 
     /** Whether a message may wait though members are there: for its key, or for who takes it. */
     boolean mayWait(Obligation obligation, Group group) {
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         if (!regime.isKeyShared() || obligation.isDone()) {
             return false;
         }
@@ -169,7 +169,7 @@ final class KeyOrder {
     }
 
     private boolean isHeldByAbsent(Obligation obligation, Group group, String key) {
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         for (Obligation other : open(group)) {
             Exchange holder = other.holder;
             if (other != obligation

@@ -202,7 +202,7 @@ final class LanePool {
         for (ClusterWorld.Box box : world.boxes()) {
             box.node.forEachGroup(
                     group -> {
-                        if (group.laneNode() == null) {
+                        if (group.keyOwnerNode() == null) {
                             keepers.add(box.name);
                         }
                     });

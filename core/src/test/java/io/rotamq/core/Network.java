@@ -265,7 +265,7 @@ final class Network {
     private ReasonCode admission(ModelSubscription wanted, boolean isMember) {
         ReasonCode code = GRANTED.get(wanted.qos());
         if (wanted.filter().isShared()) {
-            Regime regime = simulation.regimes.of(wanted.filter());
+            PolicyModel regime = simulation.regimes.of(wanted.filter());
             int most =
                     regime.strategy() == StrategyName.EXCLUSIVE
                             ? 1

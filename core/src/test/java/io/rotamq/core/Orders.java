@@ -64,7 +64,7 @@ final class Orders {
     void check(Obligation obligation, ModelSession session, int qos) {
         Published message = obligation.message;
         Group group = obligation.group;
-        Regime regime = group == null ? null : simulation.regimes.of(group);
+        PolicyModel regime = group == null ? null : simulation.regimes.of(group);
         if (regime != null && regime.wasKeyedSince(message.acceptedStep)) {
             // Each key has a line of its own.
             return;

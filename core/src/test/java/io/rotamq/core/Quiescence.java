@@ -98,7 +98,7 @@ final class Quiescence {
         for (int i = 0; i < node().shards(); i++) {
             waiting |= node().shard(i).slowedClients() > 0;
             waiting |=
-                    node().shard(i).groupOwner().waiting().stream()
+                    node().shard(i).groupOwner().groupsWithBacklog().stream()
                             .anyMatch(group -> group.snapshot().waiting().retrying() > 0);
         }
         for (Link link : simulation.links) {
@@ -111,7 +111,7 @@ final class Quiescence {
     void checkBounds() {
         node().forEachGroup(
                         group -> {
-                            Regime regime = simulation.regimes.of(group);
+                            PolicyModel regime = simulation.regimes.of(group);
                             BacklogLimits limits = regime.settings.backlog();
                             GroupSnapshot.Waiting waiting = group.snapshot().waiting();
                             boolean bounded =
@@ -166,7 +166,7 @@ final class Quiescence {
 
     private void checkGroup(Group group) {
         simulation.regimes.checkObeys(group);
-        Regime regime = simulation.regimes.of(group);
+        PolicyModel regime = simulation.regimes.of(group);
         simulation.check(
                 regime.changes > 0 || group.pending() <= mostPending(regime.settings.backlog()),
                 "%s in the backlog of %s",
@@ -331,7 +331,8 @@ final class Quiescence {
             simulation.check(shard.connections() == 0, "%s connections", shard.connections());
             simulation.check(shard.timers() == 0, "%s timers on %s", shard.timers(), i);
             simulation.check(shard.slowedClients() == 0, "%s slowed", shard.slowedClients());
-            simulation.check(shard.groupOwner().waiting().isEmpty(), "groups wait on %s", i);
+            simulation.check(
+                    shard.groupOwner().groupsWithBacklog().isEmpty(), "groups wait on %s", i);
         }
         for (String topic : new String[] {"t/0", "t/1", "t/1/x", "w/x"}) {
             simulation.check(

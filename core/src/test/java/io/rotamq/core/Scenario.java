@@ -102,7 +102,7 @@ record Scenario(
         for (int i = 0; i < KINDS; i++) {
             kinds.add(group(random, roomy).withRetry(backOff ? BACK_OFF : RetryPolicy.IMMEDIATE));
         }
-        SharingSettings sharing = new SharingSettings(true, Regimes.rules(kinds));
+        SharingSettings sharing = new SharingSettings(true, PolicyModels.rules(kinds));
         return new Scenario(
                 new CoreSettings(shards, protocol, limits, sessions, sharing),
                 kinds,

@@ -38,7 +38,7 @@ final class Simulation {
     final Scenario scenario;
     final SplittableRandom random;
     final Machine machine;
-    final Regimes regimes;
+    final PolicyModels regimes;
     final Ledger ledger;
     final Orders orders;
     final Affinity affinity;
@@ -96,7 +96,7 @@ final class Simulation {
         this.log = log;
         this.random = new SplittableRandom(seed);
         this.scenario = Scenario.of(random, seed < 0);
-        this.regimes = new Regimes(this);
+        this.regimes = new PolicyModels(this);
         this.ledger = new Ledger(this);
         this.orders = new Orders(this);
         this.affinity = new Affinity(this);
@@ -242,8 +242,8 @@ final class Simulation {
         ModelSession found = byNumber.get(number);
         if (found == null) {
             for (ModelSession session : byCore.values()) {
-                if (session.core.number() > 0) {
-                    byNumber.put(session.core.number(), session);
+                if (session.core.storeId() > 0) {
+                    byNumber.put(session.core.storeId(), session);
                 }
             }
             found = byNumber.get(number);

@@ -116,7 +116,7 @@ final class StoreAudit {
             if (!core.isDurable()) {
                 continue;
             }
-            long number = core.number();
+            long number = core.storeId();
             sessions.add(number);
             session.subscriptions
                     .keySet()
@@ -137,7 +137,8 @@ final class StoreAudit {
             simulation.check(
                     record != null
                             && record.expiry() == core.expiryInterval()
-                            && (record.away() == SessionRecord.CONNECTED) == core.isOnline(),
+                            && (record.offlineSince() == SessionRecord.CONNECTED)
+                                    == core.isOnline(),
                     "%s is stored as %s",
                     session,
                     record);
@@ -164,9 +165,10 @@ final class StoreAudit {
 
     /** The time while the process was down counts. */
     private boolean isOver(SessionRecord record) {
-        return record.away() != SessionRecord.CONNECTED
+        return record.offlineSince() != SessionRecord.CONNECTED
                 && record.expiry() != Session.NEVER
-                && record.away() + record.expiry() * 1_000 < node.ports().clock().wallMillis();
+                && record.offlineSince() + record.expiry() * 1_000
+                        < node.ports().clock().wallMillis();
     }
 
     /** What is finished is not there any more. */

@@ -152,7 +152,7 @@ final class Wills {
         fate.cancelled = false;
         fate.open = fate.message.qos == 0;
         fate.seen = false;
-        if (record.away() == SessionRecord.CONNECTED || fate.lostAt < 0) {
+        if (record.offlineSince() == SessionRecord.CONNECTED || fate.lostAt < 0) {
             fate.lostAt = simulation.now;
         }
     }

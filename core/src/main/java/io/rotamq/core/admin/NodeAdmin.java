@@ -4,7 +4,7 @@ import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.SharingPermission;
 import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;

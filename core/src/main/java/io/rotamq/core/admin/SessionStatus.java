@@ -3,7 +3,7 @@ package io.rotamq.core.admin;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.mqtt.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +29,18 @@ public record SessionStatus(
     public static SessionStatus of(SessionEntry entry) {
         Session session = entry.session();
         AttachedClient client = entry.client();
-        Attachment attachment = session.attachment();
+        ConnectionDetails details = session.connectionDetails();
         return new SessionStatus(
                 entry.clientId(),
                 client != null,
                 session.identity().username(),
-                attachment == null ? null : attachment.remoteAddress(),
+                details == null ? null : details.remoteAddress(),
                 client == null ? null : label(client.version()),
                 session.expiryInterval(),
                 session.subscriptions().size(),
                 session.queued(),
                 session.inflight(),
-                attachment == null ? 0 : attachment.window());
+                details == null ? 0 : details.window());
     }
 
     private static @Nullable String label(@Nullable ProtocolVersion version) {

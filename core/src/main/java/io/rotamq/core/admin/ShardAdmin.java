@@ -110,7 +110,7 @@ public final class ShardAdmin {
                     SessionEntry entry = sessions.find(clientId);
                     if (entry == null) {
                         then.accept(Outcome.NOT_FOUND);
-                    } else if (entry.custody() != SessionRecord.Custody.HERE) {
+                    } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
                         then.accept(Outcome.MIGRATING);
                     } else {
                         sessions.kick(clientId);

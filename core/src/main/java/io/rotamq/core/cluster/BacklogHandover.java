@@ -41,16 +41,16 @@ final class BacklogHandover {
     /** Advances the handover; true when no message is left that another node could take. */
     boolean proceed() {
         List<String> successors = cluster.successors();
-        List<Group> waiting = shard.groups().waiting();
+        List<Group> waiting = shard.groups().groupsWithBacklog();
         if (successors.isEmpty()) {
             return waiting.isEmpty() || cluster.isLast();
         }
         for (Group group : waiting) {
-            String target = group.laneNode();
-            if (!group.hasLanes()
+            String target = group.keyOwnerNode();
+            if (!group.ordersByKey()
                     && (target == null || !successors.contains(target) || isStuck(group))
                     && paused.add(group)) {
-                group.awaitReturns();
+                group.pauseDispatch();
             }
         }
         for (Group group : List.copyOf(paused)) {
@@ -77,7 +77,7 @@ final class BacklogHandover {
     }
 
     private static String nextSuccessor(Group group, List<String> successors) {
-        String target = group.laneNode();
+        String target = group.keyOwnerNode();
         int position = target == null ? -1 : successors.indexOf(target);
         return position < 0
                 ? RendezvousHash.owner(group.toString(), successors)
@@ -88,7 +88,7 @@ final class BacklogHandover {
         RemoteSession target = RemoteSession.ofKeyQueues(successor, group);
         target.ownedUntil(Frame.Lane.RETURNED / 2);
         successor.keyQueues().put(group.toString(), target);
-        group.evacuateTo(target.member());
-        shard.returned(group);
+        group.handOverTo(target.member());
+        shard.resumeDispatch(group);
     }
 }

@@ -10,7 +10,7 @@ import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.retained.RetainedReplication;
-import io.rotamq.core.session.Routes.Announcer;
+import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -79,7 +79,7 @@ public final class Cluster {
                 new RegistryAnnouncer(
                         ports.node(), ports.registry(), ports.settings().replicated());
         this.replicated = new ReplicatedNodes(this, node, peers, announcements);
-        node.routes().laneKeeper(this::attend);
+        node.routes().keyOwnerResolver(this::attend);
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
     }
 

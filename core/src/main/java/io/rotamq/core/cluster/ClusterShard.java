@@ -3,14 +3,14 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -119,7 +119,7 @@ public final class ClusterShard {
         return cluster.replicated().retire(shard.index(), confirmed);
     }
 
-    void restoreForward(Peer peer, Message message, Keep keep) {
+    void restoreForward(Peer peer, Message message, MessageRef keep) {
         plainForwarder.restore(peer, message, keep);
     }
 
@@ -139,8 +139,8 @@ public final class ClusterShard {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep) {
+            @Nullable KeyLock hold,
+            @Nullable MessageRef keep) {
         deliveries.send(member, grant, message, epoch, hold, keep);
     }
 
@@ -149,9 +149,9 @@ public final class ClusterShard {
         RemoteSession session = (RemoteSession) member.recipient();
         Effect effect = session.returned(epoch);
         if (effect == Effect.DRAINED) {
-            shard.returned(member.group());
+            shard.resumeDispatch(member.group());
         } else if (effect == Effect.CREDIT && member.group().pending() > 0) {
-            shard.wantsWork(member);
+            shard.requestDispatch(member);
         }
     }
 
@@ -211,7 +211,7 @@ public final class ClusterShard {
             credits.refresh();
             if (isFirst()) {
                 cluster.tick(now);
-                cluster.replicated().tick(now, shard.archive());
+                cluster.replicated().tick(now, shard.messageStore());
             }
         }
     }

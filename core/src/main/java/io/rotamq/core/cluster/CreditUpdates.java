@@ -136,7 +136,7 @@ final class CreditUpdates {
                     for (PeerCredit credit : all) {
                         int free = credit.free();
                         if (free == 0) {
-                            credit.session.oweRoom();
+                            credit.session.markCreditUpdateDue();
                         } else {
                             members.add(free(credit, free));
                         }

@@ -3,14 +3,14 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.cluster.RemoteSession.Effect;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import java.util.ArrayDeque;
@@ -104,13 +104,13 @@ final class DeliveryOutcomes {
     /** Returns the message before the credit, so that an ordered group cannot overtake it. */
     void redispatch(ToMember delivery) {
         Group group = delivery.member.group();
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         if (archive != null && delivery.keep != null && delivery.qos == 2) {
-            archive.notBegun(delivery.keep);
+            archive.markUnsent(delivery.keep);
             eraseForward(delivery);
         }
         shard.takeBackLater(
-                group, new Pending(delivery.message, null, delivery.hold, delivery.keep));
+                group, new BacklogEntry(delivery.message, null, delivery.hold, delivery.keep));
         returning.add(delivery);
         shard.later(returning::remove);
         if (delivery.session.isKeyQueues()) {
@@ -145,9 +145,10 @@ final class DeliveryOutcomes {
     }
 
     private void eraseForward(ToMember delivery) {
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         if (archive != null && delivery.forward != null && delivery.keep != null) {
-            archive.erase(Keep.backlog(delivery.keep.stored(), delivery.forward.text()));
+            archive.deleteRecord(
+                    MessageRef.backlog(delivery.keep.stored(), delivery.forward.text()));
         }
     }
 
@@ -159,7 +160,7 @@ final class DeliveryOutcomes {
             return;
         }
         if (delivery.hold != null) {
-            shard.groups().keyHolds().surrender(delivery.hold);
+            shard.groups().keyLocks().returnedToOwner(delivery.hold);
         }
         finish(delivery);
     }
@@ -173,7 +174,7 @@ final class DeliveryOutcomes {
         Group group = member.group();
         group.refresh(member);
         if (group.pending() > 0) {
-            shard.wantsWork(group);
+            shard.requestDispatch(group);
         }
     }
 
@@ -182,7 +183,7 @@ final class DeliveryOutcomes {
         eraseForward(delivery);
         shard.drop(delivery.keep);
         if (delivery.hold != null) {
-            shard.over(delivery.hold);
+            shard.unlock(delivery.hold);
         }
         if (delivery.session.isKeyQueues()) {
             ordering.remove(delivery.member.group());
@@ -207,10 +208,10 @@ final class DeliveryOutcomes {
         Member member = delivery.member;
         switch (effect) {
             case NOTHING -> {}
-            case DRAINED -> shard.returned(member.group());
+            case DRAINED -> shard.resumeDispatch(member.group());
             case CREDIT -> {
                 if (member.group().pending() > 0) {
-                    shard.wantsWork(member);
+                    shard.requestDispatch(member);
                 }
             }
         }

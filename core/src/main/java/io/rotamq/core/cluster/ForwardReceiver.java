@@ -4,7 +4,7 @@ import io.rotamq.core.cluster.CreditUpdates.PeerCredit;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
@@ -14,10 +14,10 @@ import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Archive;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -109,7 +109,7 @@ final class ForwardReceiver {
     }
 
     private Message message(Carried carried, Publisher publisher, long arrival) {
-        return Message.carried(
+        return Message.forwarded(
                 carried.publish(),
                 publisher,
                 arrival,
@@ -146,7 +146,7 @@ final class ForwardReceiver {
             answer(peer, frame.id(), Verdict.GONE, 0);
             return;
         }
-        if (frame.held() && !peer.name().equals(member.group().laneNode())) {
+        if (frame.held() && !peer.name().equals(member.group().keyOwnerNode())) {
             // Another node owns the key queues now, and it must know of every locked key.
             answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
             return;
@@ -160,10 +160,10 @@ final class ForwardReceiver {
         Message message = message(frame.message());
         Grant grant = member.grant();
         long claim = claim(session, member, grant, message);
-        if (claim < 0 && claim != Claim.KEPT) {
+        if (claim < 0 && claim != DispatchAttempt.QUEUED_OFFLINE) {
             credit.refusedEpoch = frame.view();
             credit.reported = 0;
-            session.oweRoom();
+            session.markCreditUpdateDue();
             boolean offline = claim == Window.OFFLINE;
             answer(peer, frame.id(), offline ? Verdict.GONE : Verdict.BUSY, 0);
             return;
@@ -196,13 +196,15 @@ final class ForwardReceiver {
     }
 
     /**
-     * Claims a credit as a local group would. A negative result other than {@link Claim#KEPT} means
-     * that the member cannot take the message.
+     * Claims a credit as a local group would. A negative result other than {@link
+     * DispatchAttempt#QUEUED_OFFLINE} means that the member cannot take the message.
      */
     private static long claim(Session session, Member member, Grant grant, Message message) {
         boolean counted = grant.qosOf(message) > 0;
         long claim = counted ? session.window().claim() : session.window().peek();
-        return claim == Window.OFFLINE && counted && member.keepsTurn() ? Claim.KEPT : claim;
+        return claim == Window.OFFLINE && counted && member.queuesWhileOffline()
+                ? DispatchAttempt.QUEUED_OFFLINE
+                : claim;
     }
 
     private @Nullable Verdict refusal(
@@ -227,18 +229,18 @@ final class ForwardReceiver {
                         frame.group(),
                         frame.member());
         Member member = credit.member;
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         long since = shard.written();
-        Keep keep =
+        MessageRef keep =
                 archive != null
                                 && grant.qosOf(message) > 0
                                 && (frame.stored() || member.group().isDurable())
-                        ? archive.backlog(message, member.group())
+                        ? archive.storeForGroup(message, member.group())
                         : null;
         if (frame.stored()) {
             storeReceipt(credit.peer, frame.id(), message);
         }
-        Hold hold = frame.held() ? shard.adopt(member.group(), message) : null;
+        KeyLock hold = frame.held() ? shard.adoptLock(member.group(), message) : null;
         credit.session.deliver(member, grant, message, claim, hold, keep);
         reportCredit(credit);
         shard.afterCommit(
@@ -263,7 +265,7 @@ final class ForwardReceiver {
      */
     void storeReceipt(Peer peer, long frameId, Message message) {
         Receipts receipts = message.qos() == 2 ? shard.receipts() : null;
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         if (receipts != null && archive != null) {
             long scope = Receipts.scope(peer.name());
             long receipt = ForwardKey.receiptOf(frameId, message.identity());
@@ -276,7 +278,7 @@ final class ForwardReceiver {
         int free = credit.free();
         credit.reported = free;
         if (free == 0) {
-            credit.session.oweRoom();
+            credit.session.markCreditUpdateDue();
         }
         return free;
     }

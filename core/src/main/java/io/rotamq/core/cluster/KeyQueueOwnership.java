@@ -6,8 +6,8 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyHolds;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,8 +76,8 @@ public final class KeyQueueOwnership {
         this.receiver = new KeyQueueReceiver(shard, link, receiver);
     }
 
-    private KeyHolds locks() {
-        return shard.groups().keyHolds();
+    private ClusterKeyLocks locks() {
+        return shard.groups().keyLocks();
     }
 
     private boolean isSelf(String node) {
@@ -90,7 +90,7 @@ public final class KeyQueueOwnership {
         if (known == null) {
             states.put(group, new OwnershipState(group));
         } else if (known.paused) {
-            shard.groups().returned(group); // it was paused twice
+            shard.groups().resumeDispatch(group); // it was paused twice
         } else {
             known.paused = true;
             known.isOwner = false;
@@ -116,7 +116,7 @@ public final class KeyQueueOwnership {
             return;
         }
         Group group = state.group;
-        if (group.hasEnded() || !group.hasLanes()) {
+        if (group.hasEnded() || !group.ordersByKey()) {
             forget(state);
             return;
         }
@@ -151,7 +151,7 @@ public final class KeyQueueOwnership {
     private void resume(OwnershipState state) {
         if (state.paused) {
             state.paused = false;
-            shard.groups().returned(state.group);
+            shard.groups().resumeDispatch(state.group);
         } else {
             shard.groups().drain(state.group);
         }
@@ -163,12 +163,12 @@ public final class KeyQueueOwnership {
         if (!state.isOwner) {
             if (!state.paused) {
                 state.paused = true;
-                state.group.awaitReturns();
+                state.group.pauseDispatch();
             }
             detachFromOwner(state);
             state.requester = null;
             state.isOwner = true;
-            state.group.lanesAt(null);
+            state.group.setKeyOwner(null);
             startQuery(state);
         } else if (state.awaited.removeIf(
                 peer -> !peer.isLive() && !isAlwaysAwaited(peer, state))) {
@@ -206,7 +206,7 @@ public final class KeyQueueOwnership {
         state.awaited.clear();
         state.awaited.addAll(
                 state.group.isDurable() ? cluster.replicated().liveOrLost() : cluster.live());
-        state.locksToVerify = locks().away(state.group);
+        state.locksToVerify = locks().remoteLocks(state.group);
         sendQuery(state);
         finishRound(state);
     }
@@ -247,8 +247,8 @@ public final class KeyQueueOwnership {
 
     private void applyReports(OwnershipState state) {
         state.reportedLocks.keySet().removeAll(state.releasedLocks);
-        state.reportedLocks.values().forEach(message -> locks().add(state.group, message));
-        boolean doubtful = locks().compare(state.locksToVerify, state.reportedLocks.keySet());
+        state.reportedLocks.values().forEach(message -> locks().lockRemotely(state.group, message));
+        boolean doubtful = locks().reconcile(state.locksToVerify, state.reportedLocks.keySet());
         if (state.paused) {
             doubtful = true;
             resume(state);
@@ -272,7 +272,7 @@ public final class KeyQueueOwnership {
     /** Accepts or refuses a message that a peer sends for a group's key queues. */
     void receive(Peer peer, Group group, Frame.Lane frame) {
         OwnershipState state = states.get(group);
-        if (!group.hasLanes() && !peer.isStaying() && !cluster.isLeaving()) {
+        if (!group.ordersByKey() && !peer.isStaying() && !cluster.isLeaving()) {
             receiver.acceptBacklog(peer, group, frame);
         } else if (state == null || !state.isOwner) {
             receiver.refuse(peer, frame);
@@ -302,7 +302,7 @@ public final class KeyQueueOwnership {
         remote.ownedUntil(state.ownedUntil);
         owner.keyQueues().put(state.group.toString(), remote);
         state.remoteOwner = remote;
-        state.group.lanesAt(remote.member());
+        state.group.setKeyOwner(remote.member());
         resume(state);
     }
 
@@ -356,7 +356,7 @@ public final class KeyQueueOwnership {
 
     private void reportLocks(Peer requester, OwnershipState state) {
         List<Carried> held = new ArrayList<>();
-        for (Message message : locks().here(state.group)) {
+        for (Message message : locks().lockedLocally(state.group)) {
             held.add(Carried.withoutPayload(message, shard.now()));
         }
         String group = state.group.toString();
@@ -416,7 +416,7 @@ public final class KeyQueueOwnership {
     }
 
     private void tick(OwnershipState state, long now) {
-        if (state.group.hasEnded() || !state.group.hasLanes()) {
+        if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.requester != null) {
             answer(state);
@@ -439,7 +439,7 @@ public final class KeyQueueOwnership {
     private void verifyLocks(OwnershipState state, long now) {
         if (now >= state.nextVerification) {
             state.nextVerification = now + VERIFY_SOON_MILLIS;
-            if (!locks().away(state.group).isEmpty()) {
+            if (!locks().remoteLocks(state.group).isEmpty()) {
                 startQuery(state);
             }
         }

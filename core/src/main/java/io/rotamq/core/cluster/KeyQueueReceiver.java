@@ -2,7 +2,7 @@ package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
@@ -10,10 +10,10 @@ import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyHolds;
-import io.rotamq.core.share.Pending;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.List;
@@ -69,7 +69,7 @@ final class KeyQueueReceiver {
             receiver.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
             return;
         }
-        if ((fresh && refuses(state)) || !shard.memory().reserve(Pending.cost(message))) {
+        if ((fresh && refuses(state)) || !shard.memory().reserve(BacklogEntry.cost(message))) {
             receiver.answer(peer, frame.id(), Verdict.BUSY, 0);
             state.peersWithoutCredit.add(peer);
             return;
@@ -78,33 +78,33 @@ final class KeyQueueReceiver {
         shard.meter()
                 .tracer()
                 .hop(TraceEvent.Step.RECEIVE, message, peer.name(), group.toString(), null);
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         long since = shard.written();
-        Keep keep = archive == null || !stores ? null : archive.backlog(message, group);
+        MessageRef keep = archive == null || !stores ? null : archive.storeForGroup(message, group);
         if (frame.stored()) {
             receiver.storeReceipt(peer, frame.id(), message);
         }
-        group.rises(message);
+        group.addPending(message);
         if (fresh) {
             shard.groups().enqueue(group, message, keep);
             shard.memory().queued();
         } else {
-            takeBack(state, new Pending(message, null, null, keep));
+            takeBack(state, new BacklogEntry(message, null, null, keep));
         }
         shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id()));
     }
 
     /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
-    private void takeBack(OwnershipState state, Pending pending) {
+    private void takeBack(OwnershipState state, BacklogEntry pending) {
         long identity = pending.message().identity();
-        KeyHolds holds = shard.groups().keyHolds();
-        boolean held = holds.isHeld(state.group, identity);
+        ClusterKeyLocks holds = shard.groups().keyLocks();
+        boolean held = holds.isLocked(state.group, identity);
         state.deliveryEnded(identity);
         if (state.paused) {
             // The time-out restarts as long as the previous owner's messages keep arriving.
             state.queryStartedAt = shard.now();
         }
-        shard.groups().takeBack(state.group, List.of(pending));
+        shard.groups().requeue(state.group, List.of(pending));
         if (held) {
             holds.end(state.group, identity);
         }

@@ -3,13 +3,13 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ public interface LocalNode {
         GroupOwner groups();
 
         /** Returns a message to its group through the mailbox, as the group may be dispatching. */
-        void takeBackLater(Group group, Pending pending);
+        void takeBackLater(Group group, BacklogEntry pending);
 
         /** Delivers a message to the plain subscribers of all shards. */
         void deliverPlain(Message message, PlainCallback callback);

@@ -38,7 +38,7 @@ final class OrderedForwards {
         Chain chain = chains.get(group);
         if (chain != null && !chain.halted) {
             chain.halted = true;
-            group.awaitReturns();
+            group.pauseDispatch();
         }
     }
 
@@ -48,7 +48,7 @@ final class OrderedForwards {
         if (--chain.inFlight == 0) {
             chains.remove(group);
             if (chain.halted) {
-                shard.returned(group);
+                shard.resumeDispatch(group);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.strategy.Message;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ final class OwnershipState {
     Map<String, Long> adoptedBefore = Map.of();
 
     /** The remote key locks that the current query verifies. */
-    List<Hold> locksToVerify = List.of();
+    List<KeyLock> locksToVerify = List.of();
 
     /** When the remote key locks are verified next. */
     long nextVerification;

@@ -1,10 +1,10 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.durable.ForwardKey;
-import io.rotamq.core.durable.Keep;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ abstract sealed class PendingForward {
      * If so, the shard is notified of the commit.
      */
     boolean awaitsPublish(int shard) {
-        Stored stored = message.stored();
-        return message.qos() == 2 && stored != null && stored.isAwaitedBy(shard);
+        StoredMessage stored = message.stored();
+        return message.qos() == 2 && stored != null && stored.notifyOnCommit(shard);
     }
 
     /** Stops the publisher's acknowledgement from waiting for this message. */
@@ -58,13 +58,13 @@ abstract sealed class PendingForward {
          * The key lock, held until the delivery ends or the queue owner accepts the message; null
          * if there is none.
          */
-        final @Nullable Hold hold;
+        final @Nullable KeyLock hold;
 
         /** The id of the previous unanswered message for the same key queues; otherwise 0. */
         long previousId;
 
         /** Keeps the message in the store until it is answered; null if it is not stored. */
-        final @Nullable Keep keep;
+        final @Nullable MessageRef keep;
 
         /** When the message was last sent, or when it became in doubt. */
         long sentAt;
@@ -82,8 +82,8 @@ abstract sealed class PendingForward {
                 long id,
                 Target target,
                 Message message,
-                @Nullable Hold hold,
-                @Nullable Keep keep,
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep,
                 long sentAt) {
             super(id, target.session().peer(), message);
             this.member = target.member();
@@ -127,7 +127,7 @@ abstract sealed class PendingForward {
         boolean sent;
 
         /** Null if the copy is only in memory. */
-        @Nullable Keep keep;
+        @Nullable MessageRef keep;
 
         /** When the message was last sent. */
         long sentAt;

@@ -3,7 +3,7 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.PendingForward.ToNode;
 import io.rotamq.core.durable.ForwardKey;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
@@ -12,7 +12,7 @@ import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.ArrayDeque;
@@ -127,7 +127,7 @@ final class PlainForwarder {
         return queue(peer).storedBytes >= settings.peerBytes();
     }
 
-    void restore(Peer peer, Message message, Keep keep) {
+    void restore(Peer peer, Message message, MessageRef keep) {
         countPossibleDuplicate(message);
         addStored(queue(peer), message, keep);
     }
@@ -139,7 +139,7 @@ final class PlainForwarder {
         }
     }
 
-    private void addStored(PeerQueue queue, Message message, Keep keep) {
+    private void addStored(PeerQueue queue, Message message, MessageRef keep) {
         ToNode copy = new ToNode(ids.next(), queue.peer, message);
         copy.keep = keep;
         queue.stored.add(copy);
@@ -189,10 +189,10 @@ final class PlainForwarder {
             sendOnce(peer, queue, message);
             return;
         }
-        Archive archive = store ? shard.archive() : null;
+        MessageStore archive = store ? shard.messageStore() : null;
         if (archive != null) {
-            Keep keep = Keep.backlog(archive.hold(message), queue.recordKey);
-            keep.owedToGroup(false).put(archive.journal().record());
+            MessageRef keep = MessageRef.backlog(archive.retain(message), queue.recordKey);
+            keep.backlogRecord(false).put(archive.journal().record());
             addStored(queue, message, keep);
             return;
         }

@@ -6,16 +6,16 @@ import io.rotamq.core.cluster.PendingForward.Target;
 import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.share.Archive;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
@@ -110,14 +110,14 @@ final class RemoteDeliveries {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep) {
+            @Nullable KeyLock hold,
+            @Nullable MessageRef keep) {
         RemoteSession session = (RemoteSession) member.recipient();
         int qos = grant.qosOf(message);
         boolean claimed = epoch >= 0 && qos > 0;
         long windowEpoch = epoch >= 0 ? epoch : session.window().epoch();
 
-        Archive archive = shard.archive();
+        MessageStore archive = shard.messageStore();
         Target target = new Target(member, session, qos, windowEpoch, claimed);
         ToMember delivery =
                 new ToMember(
@@ -218,8 +218,8 @@ final class RemoteDeliveries {
      * there is nothing to record.
      */
     private boolean journalQos2(ToMember delivery) {
-        Archive archive = shard.archive();
-        Keep keep = delivery.keep;
+        MessageStore archive = shard.messageStore();
+        MessageRef keep = delivery.keep;
         if (archive == null || keep == null || delivery.qos != 2) {
             return false;
         }
@@ -229,11 +229,11 @@ final class RemoteDeliveries {
                             delivery.peer.name(),
                             ForwardKey.receiptOf(delivery.id, delivery.message.identity()),
                             keep.group());
-            archive.begun(Keep.backlog(keep.stored(), delivery.forward.text()));
-            archive.erase(keep);
+            archive.markSent(MessageRef.backlog(keep.stored(), delivery.forward.text()));
+            archive.deleteRecord(keep);
             return true;
         }
-        archive.begun(keep);
+        archive.markSent(keep);
         shard.flushJournal();
         return true;
     }

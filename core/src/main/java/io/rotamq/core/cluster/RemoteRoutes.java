@@ -8,7 +8,7 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -100,7 +100,7 @@ final class RemoteRoutes {
             Member member = session.member();
             Group group = member.group();
             SubscriptionFilter filter = new SubscriptionFilter(group.shareName(), group.filter());
-            long since = member.since();
+            long since = member.onlineSince();
             session.leave();
             admit(peer, filter, session.clientId(), session.record(), session.joined(), since);
             withdraw(peer, session);
@@ -193,7 +193,7 @@ final class RemoteRoutes {
                         KeyFilter.of(record.keys()),
                         member -> {
                             session.member(member);
-                            member.since(since);
+                            member.onlineSince(since);
                             session.syncWindow();
                             member.group().admit(member, Peers.position(peer, joined));
                         });
@@ -211,9 +211,9 @@ final class RemoteRoutes {
         Group group = member.group();
         MemberRecord before = session.record();
         session.update(record);
-        member.since(since);
+        member.onlineSince(since);
         if (before.qos() != record.qos() || !before.keys().equals(record.keys())) {
-            group.renew(member, grant(record), KeyFilter.of(record.keys()));
+            group.resubscribe(member, grant(record), KeyFilter.of(record.keys()));
         }
         group.refresh(member);
         memberAgeChanged(member);
@@ -305,7 +305,7 @@ final class RemoteRoutes {
 
     private void applyEffect(RemoteSession session, Effect effect, boolean wasOnline) {
         Member member = session.member();
-        if (wasOnline != session.isOnline() || member.mayBeKeptFor()) {
+        if (wasOnline != session.isOnline() || member.groupQueuesOffline()) {
             member.group().refresh(member);
         }
         if (effect == Effect.CREDIT && member.group().pending() > 0) {

@@ -3,9 +3,9 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each {@link Frame.Directed} carries the window's epoch, which increases when the member turns
  * out to be full or offline. An ordered group then dispatches nothing until every message of the
- * old epoch is answered ({@link Group#awaitReturns}).
+ * old epoch is answered ({@link Group#pauseDispatch}).
  */
 final class RemoteSession implements Recipient {
     /** After this many checks without credit, the member is sent a message anyway. */
@@ -120,7 +120,7 @@ final class RemoteSession implements Recipient {
      *
      * @param hold the key lock of its unfinished delivery, if it had one
      */
-    long seniority(Message message, @Nullable Hold hold) {
+    long seniority(Message message, @Nullable KeyLock hold) {
         return hold != null
                 ? Frame.Lane.RETURNED
                 : Math.clamp(
@@ -192,10 +192,10 @@ final class RemoteSession implements Recipient {
     }
 
     @Override
-    public @Nullable Attachment attachment() {
+    public @Nullable ConnectionDetails connectionDetails() {
         MemberRecord now = record;
         return isOnline()
-                ? new Attachment(peer.name(), now.window(), now.maximumPacketSize())
+                ? new ConnectionDetails(peer.name(), now.window(), now.maximumPacketSize())
                 : null;
     }
 
@@ -264,9 +264,9 @@ final class RemoteSession implements Recipient {
      */
     private void fence() {
         long inFlight = granted - window.suspend() - answered;
-        if (inFlight > 0 && member().group().hasSuccession()) {
+        if (inFlight > 0 && member().group().ordersAcrossMembers()) {
             fences.put(window.epoch(), inFlight);
-            member().group().awaitReturns();
+            member().group().pauseDispatch();
         }
     }
 

@@ -4,12 +4,12 @@ import io.rotamq.core.adoption.InDoubtDeliveries;
 import io.rotamq.core.adoption.Retirement;
 import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryAnnouncer;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +108,7 @@ public final class ReplicatedNodes {
     }
 
     /** Resumes a recovered copy for another node's plain subscribers; before the shards run. */
-    public void restoreForward(String peer, Message message, Keep keep) {
+    public void restoreForward(String peer, Message message, MessageRef keep) {
         node.crossing(0).restoreForward(peers.get(peer), message, keep);
     }
 
@@ -140,7 +140,7 @@ public final class ReplicatedNodes {
     }
 
     /** On the first shard. */
-    void tick(long now, @Nullable Archive archive) {
+    void tick(long now, @Nullable MessageStore archive) {
         inDoubt.tick(name -> cluster.hasHeard() && !contains(name));
         if (archive != null && cluster.settings().replicated()) {
             boolean healthy =

@@ -9,7 +9,7 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
@@ -220,7 +220,7 @@ public final class ClientConnection implements AttachedClient {
     }
 
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
-    void accept(Connack connack, Session.Allowance allowance, int keepAliveSeconds) {
+    void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
         Deque<Packet> packets = buffered;
         buffered = null;
@@ -229,7 +229,7 @@ public final class ClientConnection implements AttachedClient {
             transport.setReading(true);
         }
         transport.send(connack);
-        session.attach(transport, allowance);
+        session.attach(transport, limits);
         if (keepAliveSeconds > 0 && !closed) {
             timer.startKeepAlive(keepAliveSeconds * 1_500L, this::keepAliveExpired);
         }
@@ -294,8 +294,8 @@ public final class ClientConnection implements AttachedClient {
     }
 
     /** True if the client is no longer throttled. */
-    public boolean relieved(Brake brake) {
-        return publishes == null || publishes.relieved(brake);
+    public boolean backpressureReleased(Backpressure backpressure) {
+        return publishes == null || publishes.backpressureReleased(backpressure);
     }
 
     void resumeReading() {

@@ -17,7 +17,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.TopicPermissions;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.BadConnectException;
 import io.rotamq.mqtt.Connack;
@@ -238,7 +238,7 @@ public final class ConnectHandler {
         ConnectProperties asked = connect.properties();
         client.accept(
                 connack,
-                new Session.Allowance(asked.receiveMaximum(), asked.maximumPacketSize()),
+                new Session.ClientLimits(asked.receiveMaximum(), asked.maximumPacketSize()),
                 policy.keepAlive(connect));
     }
 

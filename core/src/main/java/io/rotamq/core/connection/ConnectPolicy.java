@@ -3,7 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;

@@ -14,7 +14,7 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Puback;
@@ -45,7 +45,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private final Runnable onSettled = this::settled;
 
     /** Back-pressure from QoS 0 publishes, which have no acknowledgement to withhold. */
-    private final Set<Brake> qos0Brakes = new HashSet<>(0);
+    private final Set<Backpressure> qos0Backpressure = new HashSet<>(0);
 
     /** Identifiers of the QoS 2 exchanges begun or repeated on this connection. */
     private final BitSet exchanges = new BitSet(0);
@@ -80,7 +80,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                             + " (mqtt.receive-maximum-overrun: slow would accept them)");
             return;
         }
-        if (publish.qos() == 2 && peer.session().state().owns(publish.packetId())) {
+        if (publish.qos() == 2 && peer.session().state().awaitsPubrel(publish.packetId())) {
             repeated(publish);
             return;
         }
@@ -100,7 +100,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     void release(Pubrel pubrel) {
         int id = pubrel.packetId();
         peer.entry.commits().release(id);
-        boolean known = peer.session().state().release(id);
+        boolean known = peer.session().state().releaseInbound(id);
         finishExchange(id);
         ReasonCode code = known ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
         client.confirm(new Pubcomp(id, code, Details.NONE), peer.session());
@@ -199,15 +199,15 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     private void accepted(Publish publish, Accepted accepted) {
         if (publish.qos() == 0) {
-            if (!accepted.brakes().isEmpty() && onlyPublishes()) {
-                qos0Brakes.addAll(accepted.brakes());
+            if (!accepted.backpressures().isEmpty() && onlyPublishes()) {
+                qos0Backpressure.addAll(accepted.backpressures());
                 throttled.add(this);
                 client.pauseReading();
             }
             return;
         }
         if (publish.qos() == 2) {
-            peer.session().state().own(publish.packetId());
+            peer.session().state().acceptInbound(publish.packetId());
         }
         PendingCommit commit = accepted.commit();
         if (commit != null) {
@@ -244,7 +244,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             return;
         }
         if (publish.qos() == 2) {
-            peer.session().state().recordOwned(publish.packetId());
+            peer.session().state().storeInbound(publish.packetId());
         }
         acknowledge(publish, Accepted.COMPLETE);
     }
@@ -270,7 +270,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (!acks.acknowledge(reply(publish, code, Details.NONE), accepted)) {
             return;
         }
-        if (!accepted.brakes().isEmpty()
+        if (!accepted.backpressures().isEmpty()
                 || (accepted.commit() == null && accepted.remoteAcks() == null)) {
             loop.meter().count(Counter.ACKS_WITHHELD);
             throttled.add(this);
@@ -298,9 +298,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     @Override
-    public boolean relieved(Brake brake) {
-        qos0Brakes.remove(brake);
-        qos0Brakes.removeIf(other -> !other.isOn());
+    public boolean backpressureReleased(Backpressure backpressure) {
+        qos0Backpressure.remove(backpressure);
+        qos0Backpressure.removeIf(other -> !other.isOn());
         return resume();
     }
 
@@ -312,7 +312,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** Sends the due acknowledgements; true if the client is no longer throttled. */
     private boolean resume() {
-        boolean free = acks.release() && qos0Brakes.isEmpty();
+        boolean free = acks.release() && qos0Backpressure.isEmpty();
         if (free) {
             client.resumeReading();
         }
@@ -341,7 +341,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (!peer.isV5()) {
             client.disconnect(ReasonCode.UNSPECIFIED_ERROR, reason);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {
-            peer.session().state().disown(id);
+            peer.session().state().forgetInbound(id);
             send(new Pubrec(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);
         } else if (packet instanceof Puback(var id, var _, var _)) {
             send(new Puback(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);

@@ -10,9 +10,9 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Subscribed;
+import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamSubscribe;
@@ -46,10 +46,10 @@ public final class SubscribeHandler {
 
     private static final String NOT_STORED = "the durable subscription could not be stored";
     private static final int MAX_POSTPONED = 256;
-    private static final int MOST_GLOBS = 100;
-    private static final int LONGEST_GLOBS = 1_024;
+    private static final int MAX_GLOBS = 100;
+    private static final int MAX_GLOBS_LENGTH = 1_024;
     private static final String TOO_MANY_GLOBS =
-            "no more than " + MOST_GLOBS + " key filters with " + LONGEST_GLOBS + " characters";
+            "no more than " + MAX_GLOBS + " key filters with " + MAX_GLOBS_LENGTH + " characters";
     private static final String NEEDS_ACKNOWLEDGEMENTS =
             "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
 
@@ -379,7 +379,7 @@ public final class SubscribeHandler {
                 length += property.value().length();
             }
         }
-        boolean tooMuch = globs.size() > MOST_GLOBS || length > LONGEST_GLOBS;
+        boolean tooMuch = globs.size() > MAX_GLOBS || length > MAX_GLOBS_LENGTH;
         return tooMuch ? null : KeyFilter.of(globs);
     }
 
@@ -409,7 +409,7 @@ public final class SubscribeHandler {
         }
         return switch (peer.session().subscribe(filter, request, qos, identifier, keys)) {
             case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
-            case EXHAUSTED -> Answer.EXHAUSTED;
+            case NO_MEMORY -> Answer.EXHAUSTED;
             case GROUP_FULL -> {
                 String reason =
                         strategy == StrategyName.EXCLUSIVE
@@ -441,12 +441,12 @@ public final class SubscribeHandler {
             List<Subscription> replays) {
         Session session = peer.session();
         int qos = grantedQos(request);
-        Subscribed outcome =
-                session.subscribe(filter, request, qos, identifier, KeyFilter.EVERY_KEY);
-        if (outcome == Subscribed.EXHAUSTED) {
+        SubscribeResult outcome =
+                session.subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS);
+        if (outcome == SubscribeResult.NO_MEMORY) {
             return Answer.EXHAUSTED;
         }
-        boolean isNew = outcome == Subscribed.NEW;
+        boolean isNew = outcome == SubscribeResult.NEW;
         Subscription subscription = session.subscription(filter);
         if (subscription != null && replaysRetained(filter, request, isNew)) {
             replays.add(subscription);

@@ -8,15 +8,15 @@ import io.rotamq.core.port.Store.Kind;
  *
  * @param group as {@code $share/...}
  * @param message the message's id
- * @param begun whether it may have been sent at QoS 2 to a member whose session is not stored; no
- *     other member may then get it
+ * @param maybeSent whether it may have been sent at QoS 2 to a member whose session is not stored;
+ *     no other member may then get it
  */
-public record BacklogRecord(String group, long message, boolean begun) {
+public record BacklogRecord(String group, long message, boolean maybeSent) {
     private static final int VERSION = 1;
 
     public void put(Batch batch) {
         batch.put(Kind.BACKLOG).utf8(group).u8(0).u64(message).value().u8(VERSION);
-        Fields.flag(batch, begun);
+        RecordFields.flag(batch, maybeSent);
         batch.end();
     }
 

@@ -24,10 +24,10 @@ public record Content(
 
     void write(Batch out) {
         out.u8(publish.qos() | (publish.retain() ? 4 : 0) | (deadline == NEVER ? 0 : 8));
-        Fields.blob(out, publish.topic().toUtf8());
-        Fields.blob(out, publish.payload());
-        Fields.blob(out, publish.properties());
-        Fields.text(out, publisher);
+        RecordFields.blob(out, publish.topic().toUtf8());
+        RecordFields.blob(out, publish.payload());
+        RecordFields.blob(out, publish.properties());
+        RecordFields.text(out, publisher);
         out.varint(arrival).varint(arrived + 1);
         if (deadline != NEVER) {
             out.varint(publish.messageExpiry()).varint(deadline);

@@ -15,7 +15,7 @@ public record DeliveryRecord(
         long session,
         long sequence,
         long message,
-        Terms terms,
+        Options options,
         String group,
         Stage stage,
         int packetId) {
@@ -26,7 +26,7 @@ public record DeliveryRecord(
     /** The delivery's progress. The ordinals are stored, so the order must never change. */
     public enum Stage {
         /** Queued. At QoS 1 it may have been sent just before a crash, or by an older version. */
-        WAITING,
+        QUEUED,
         /** A PUBLISH may have been sent. */
         PUBLISHED,
         /** PUBREC was received. */
@@ -39,7 +39,7 @@ public record DeliveryRecord(
      * @param qos the granted QoS, which may exceed the message's
      * @param replayed whether it is a retained message for a new subscription
      */
-    public record Terms(
+    public record Options(
             int qos,
             boolean noLocal,
             boolean retainAsPublished,
@@ -52,19 +52,19 @@ public record DeliveryRecord(
         batch.put(Kind.DELIVERY).u64(session).u64(sequence).value().u8(VERSION);
         batch.varint(message);
         batch.u8(
-                terms.qos()
-                        | (terms.noLocal() ? 4 : 0)
-                        | (terms.retainAsPublished() ? 8 : 0)
-                        | (terms.replayed() ? 16 : 0));
-        batch.varint(terms.identifiers().length);
-        for (int identifier : terms.identifiers()) {
+                options.qos()
+                        | (options.noLocal() ? 4 : 0)
+                        | (options.retainAsPublished() ? 8 : 0)
+                        | (options.replayed() ? 16 : 0));
+        batch.varint(options.identifiers().length);
+        for (int identifier : options.identifiers()) {
             batch.varint(identifier);
         }
-        batch.varint(terms.generations().length);
-        for (long generation : terms.generations()) {
+        batch.varint(options.generations().length);
+        for (long generation : options.generations()) {
             batch.varint(generation);
         }
-        Fields.text(batch, group);
+        RecordFields.text(batch, group);
         batch.u8(stage.ordinal()).u16(packetId).end();
     }
 
@@ -87,8 +87,8 @@ public record DeliveryRecord(
         for (int i = 0; i < generations.length; i++) {
             generations[i] = in.varint();
         }
-        Terms terms =
-                new Terms(
+        Options options =
+                new Options(
                         flags & 3,
                         (flags & 4) != 0,
                         (flags & 8) != 0,
@@ -103,6 +103,6 @@ public record DeliveryRecord(
         int packetId = in.u16();
         in.end();
         return new DeliveryRecord(
-                session, sequence, message, terms, group, STAGES[stage], packetId);
+                session, sequence, message, options, group, STAGES[stage], packetId);
     }
 }

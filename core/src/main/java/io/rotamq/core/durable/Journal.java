@@ -22,27 +22,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Journal {
     /** With this many uncommitted batches, the end of a turn submits no more. */
-    private static final int MAXIMUM_FLIGHTS = 4;
+    private static final int MAXIMUM_UNCOMMITTED = 4;
 
     private final Store store;
-    private final Home home;
+    private final Host host;
     private final LatencyRecorder latencies;
     private final Deque<Batch> pool = new ArrayDeque<>();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final Deque<Runnable> handing = new ArrayDeque<>();
+    private final Deque<Runnable> awaitingSubmit = new ArrayDeque<>();
     private Batch open = new Batch();
     private long written;
     private long committed;
-    private int flights;
+    private int uncommitted;
     private @Nullable Failure failure;
 
     /** What the journal needs from its shard. */
-    public interface Home {
+    public interface Host {
         /** Schedules a turn of the event loop. */
         void wake();
 
-        /** Must call {@link Flight#settle} on the shard. Called by the store's threads. */
-        void landed(Flight flight);
+        /**
+         * Must call {@link SubmittedBatch#complete} on the shard. Called by the store's threads.
+         */
+        void completed(SubmittedBatch submitted);
     }
 
     /** An action that waits for the commit of everything written before it. */
@@ -70,42 +72,42 @@ public final class Journal {
 
     private record Waiting(long position, Action action) {}
 
-    public Journal(Store store, Home home) {
-        this(store, home, new LatencyRecorder());
+    public Journal(Store store, Host host) {
+        this(store, host, new LatencyRecorder());
     }
 
-    public Journal(Store store, Home home, LatencyRecorder latencies) {
+    public Journal(Store store, Host host, LatencyRecorder latencies) {
         this.latencies = latencies;
         this.store = store;
-        this.home = home;
+        this.host = host;
     }
 
     /** A submitted batch, until the shard has processed its outcome. */
-    public final class Flight implements Store.Commit {
+    public final class SubmittedBatch implements Store.Commit {
         private final Batch batch;
         private final long position;
         private final long submittedAt = latencies.now();
         private @Nullable Failure failure;
 
-        private Flight(Batch batch, long position) {
+        private SubmittedBatch(Batch batch, long position) {
             this.batch = batch;
             this.position = position;
         }
 
         @Override
         public void committed() {
-            home.landed(this);
+            host.completed(this);
         }
 
         @Override
         public void failed(Failure why) {
             failure = why;
-            home.landed(this);
+            host.completed(this);
         }
 
         /** Runs the actions that waited for this batch; on the shard. */
-        public void settle() {
-            Journal.this.settle(this);
+        public void complete() {
+            Journal.this.complete(this);
         }
     }
 
@@ -127,7 +129,7 @@ public final class Journal {
     /** Returns the batch to write one record to; call once per record. */
     public Batch record() {
         if (open.isEmpty()) {
-            home.wake();
+            host.wake();
         }
         written++;
         return open;
@@ -155,17 +157,17 @@ public final class Journal {
     }
 
     /** Runs the action once everything written so far is submitted to the store. */
-    public void afterHanding(Runnable action) {
+    public void afterSubmit(Runnable action) {
         if (open.isEmpty()) {
             action.run();
         } else {
-            handing.add(action);
+            awaitingSubmit.add(action);
         }
     }
 
     /** Submits the open batch at the end of a turn, unless too many are uncommitted. */
     public void endTurn() {
-        if (flights < MAXIMUM_FLIGHTS) {
+        if (uncommitted < MAXIMUM_UNCOMMITTED) {
             flush();
         }
     }
@@ -179,33 +181,35 @@ public final class Journal {
         if (failure == null) {
             Batch next = pool.poll();
             open = next == null ? new Batch() : next;
-            flights++;
-            store.write(batch.essential(), new Flight(batch, written));
+            uncommitted++;
+            store.write(batch.essential(), new SubmittedBatch(batch, written));
         } else {
             batch.clear();
         }
-        for (Runnable action = handing.poll(); action != null; action = handing.poll()) {
+        for (Runnable action = awaitingSubmit.poll();
+                action != null;
+                action = awaitingSubmit.poll()) {
             action.run();
         }
     }
 
-    private void settle(Flight flight) {
-        flights--;
-        flight.batch.clear();
-        if (pool.size() < MAXIMUM_FLIGHTS) {
-            pool.add(flight.batch);
+    private void complete(SubmittedBatch submitted) {
+        uncommitted--;
+        submitted.batch.clear();
+        if (pool.size() < MAXIMUM_UNCOMMITTED) {
+            pool.add(submitted.batch);
         }
-        if (flight.failure != null) {
-            failure = flight.failure;
+        if (submitted.failure != null) {
+            failure = submitted.failure;
         } else if (failure == null) {
-            committed = flight.position;
-            latencies.record(Latency.COMMIT, latencies.now() - flight.submittedAt);
+            committed = submitted.position;
+            latencies.record(Latency.COMMIT, latencies.now() - submitted.submittedAt);
         }
-        proceed();
+        runDueActions();
         endTurn();
     }
 
-    private void proceed() {
+    private void runDueActions() {
         boolean failed = failure != null;
         while (!waiting.isEmpty()
                 && (failed || Objects.requireNonNull(waiting.peek()).position() <= committed)) {

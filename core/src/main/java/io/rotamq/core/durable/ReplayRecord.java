@@ -12,14 +12,11 @@ import org.jspecify.annotations.Nullable;
  * again after a restart, so only the topics already sent are stored, each together with its
  * delivery.
  *
- * @param number the replay's id, which is never reused
- * @param passed a topic that was sent; null in the record of the replay itself
+ * @param id the replay's id, which is never reused
+ * @param sentTopic a topic that was sent; null in the record of the replay itself
  */
 public record ReplayRecord(
-        long session,
-        long number,
-        @Nullable TopicName passed,
-        @Nullable SubscriptionFilter filter) {
+        long session, long id, @Nullable TopicName sentTopic, @Nullable SubscriptionFilter filter) {
     private static final int VERSION = 1;
 
     /** The record of the replay itself. */
@@ -28,18 +25,18 @@ public record ReplayRecord(
     }
 
     /** The record of a topic whose message was sent at QoS 1 or 2. */
-    public static ReplayRecord passed(long session, long number, TopicName topic) {
+    public static ReplayRecord sentTopic(long session, long number, TopicName topic) {
         return new ReplayRecord(session, number, topic, null);
     }
 
     public void put(Batch batch) {
-        batch.put(Kind.REPLAY).u64(session).u64(number);
-        if (passed != null) {
-            batch.bytes(passed.toUtf8());
+        batch.put(Kind.REPLAY).u64(session).u64(id);
+        if (sentTopic != null) {
+            batch.bytes(sentTopic.toUtf8());
         }
         batch.value().u8(VERSION);
         if (filter != null) {
-            Fields.text(batch, filter.toString());
+            RecordFields.text(batch, filter.toString());
         }
         batch.end();
     }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * MessageRecord}, because retained messages live long and are rarely shared.
  *
  * @param content has no payload in a tombstone, which only a cluster stores
- * @param mark its replication version; null on a standalone node
+ * @param version its replication version; null on a standalone node
  */
-public record RetainedRecord(Content content, @Nullable Mark mark) {
+public record RetainedRecord(Content content, @Nullable TopicVersion version) {
     /** The format version in which a replication version follows the content. */
-    private static final int MARKED = 3;
+    private static final int VERSIONED = 3;
 
     /**
      * The replication version of a topic's latest change.
@@ -25,17 +25,17 @@ public record RetainedRecord(Content content, @Nullable Mark mark) {
      * @param since when the topic's message was removed, in milliseconds of the wall clock
      * @param missing whether the topic has a message that this node had no room for
      */
-    public record Mark(long time, String node, long since, boolean missing) {}
+    public record TopicVersion(long time, String node, long since, boolean missing) {}
 
     /** A tombstone: the topic has no message. */
-    public static RetainedRecord vacant(TopicName topic, Mark mark) {
+    public static RetainedRecord tombstone(TopicName topic, TopicVersion stored) {
         Publish nothing =
                 new Publish(topic, new byte[0], 0, true, false, 0, -1, Publish.NO_PROPERTIES);
         return new RetainedRecord(
-                new Content(nothing, "", 0, Content.UNKNOWN, Content.NEVER), mark);
+                new Content(nothing, "", 0, Content.UNKNOWN, Content.NEVER), stored);
     }
 
-    public boolean isVacant() {
+    public boolean isTombstone() {
         return content.publish().payload().length == 0;
     }
 
@@ -43,13 +43,13 @@ public record RetainedRecord(Content content, @Nullable Mark mark) {
         batch.put(Kind.RETAINED)
                 .bytes(content.publish().topic().toUtf8())
                 .value()
-                .u8(mark == null ? Content.VERSION : MARKED);
+                .u8(version == null ? Content.VERSION : VERSIONED);
         content.write(batch);
-        if (mark != null) {
-            batch.varint(mark.time());
-            Fields.text(batch, mark.node());
-            batch.varint(mark.since());
-            Fields.flag(batch, mark.missing());
+        if (version != null) {
+            batch.varint(version.time());
+            RecordFields.text(batch, version.node());
+            batch.varint(version.since());
+            RecordFields.flag(batch, version.missing());
         }
         batch.end();
     }
@@ -59,13 +59,13 @@ public record RetainedRecord(Content content, @Nullable Mark mark) {
     }
 
     public static RetainedRecord read(byte[] value) {
-        RecordReader in = RecordReader.value(Kind.RETAINED, value, MARKED);
+        RecordReader in = RecordReader.value(Kind.RETAINED, value, VERSIONED);
         Content content = Content.read(in);
-        Mark mark =
-                in.version() < MARKED
+        TopicVersion stored =
+                in.version() < VERSIONED
                         ? null
-                        : new Mark(in.varint(), in.text(), in.varint(), in.flag());
+                        : new TopicVersion(in.varint(), in.text(), in.varint(), in.flag());
         in.end();
-        return new RetainedRecord(content, mark);
+        return new RetainedRecord(content, stored);
     }
 }

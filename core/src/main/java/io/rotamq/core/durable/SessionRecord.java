@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param id never reused; it prefixes the keys of all the session's records, so that they are
  *     adjacent
  * @param expiry the Session Expiry Interval in seconds
- * @param away when the client disconnected, in milliseconds of the wall clock, or {@link
+ * @param offlineSince when the client disconnected, in milliseconds of the wall clock, or {@link
  *     #CONNECTED}
  * @param will to be published when the connection is lost or the will's delay has passed
  * @param username from the latest CONNECT; empty for an anonymous client, null if not recorded
@@ -22,9 +22,9 @@ public record SessionRecord(
         long id,
         String clientId,
         long expiry,
-        long away,
+        long offlineSince,
         @Nullable Will will,
-        Custody custody,
+        MigrationState migrationState,
         @Nullable String username) {
     public static final long CONNECTED = -1;
 
@@ -37,12 +37,12 @@ public record SessionRecord(
     private static final int WITH_USER = 3;
 
     /** Whether another node may have a copy of the session. Stored before a snapshot is sent. */
-    public enum Custody {
-        HERE,
+    public enum MigrationState {
+        LOCAL,
         /** Offered to another node at shutdown; the registry decides which copy is valid. */
         OFFERED,
         /** Sent to its new owner; it never resumes here. */
-        GIVEN
+        TRANSFERRED
     }
 
     /** A session whose user is not recorded. */
@@ -50,15 +50,16 @@ public record SessionRecord(
             long id,
             String clientId,
             long expiry,
-            long away,
+            long offlineSince,
             @Nullable Will will,
-            Custody custody) {
-        this(id, clientId, expiry, away, will, custody, null);
+            MigrationState migrationState) {
+        this(id, clientId, expiry, offlineSince, will, migrationState, null);
     }
 
     /** A session that was not sent to another node. */
-    public SessionRecord(long id, String clientId, long expiry, long away, @Nullable Will will) {
-        this(id, clientId, expiry, away, will, Custody.HERE);
+    public SessionRecord(
+            long id, String clientId, long expiry, long offlineSince, @Nullable Will will) {
+        this(id, clientId, expiry, offlineSince, will, MigrationState.LOCAL);
     }
 
     /**
@@ -68,23 +69,25 @@ public record SessionRecord(
      * @param id a new id, not the session's
      */
     public static SessionRecord ofWill(long id, String clientId, long since, Will will) {
-        return new SessionRecord(id, clientId, 0, since, will, Custody.HERE, will.username());
+        return new SessionRecord(
+                id, clientId, 0, since, will, MigrationState.LOCAL, will.username());
     }
 
     /** This session without its migration state. */
-    public SessionRecord here() {
-        return new SessionRecord(id, clientId, expiry, away, will, Custody.HERE, username);
+    public SessionRecord asLocal() {
+        return new SessionRecord(
+                id, clientId, expiry, offlineSince, will, MigrationState.LOCAL, username);
     }
 
     /** This session, and its will, with another user name. */
     public SessionRecord withUsername(@Nullable String name) {
         Will owned = will == null ? null : will.withUsername(name);
-        return new SessionRecord(id, clientId, expiry, away, owned, custody, name);
+        return new SessionRecord(id, clientId, expiry, offlineSince, owned, migrationState, name);
     }
 
     /** Whether it is a detached will; a real offline session has a non-zero expiry. */
     public boolean isWill() {
-        return expiry == 0 && away != CONNECTED;
+        return expiry == 0 && offlineSince != CONNECTED;
     }
 
     public static void deleteWill(Batch batch, long id) {
@@ -92,21 +95,21 @@ public record SessionRecord(
     }
 
     public void put(Batch batch) {
-        int withoutUser = custody == Custody.HERE ? VERSION : SENT;
+        int withoutUser = migrationState == MigrationState.LOCAL ? VERSION : SENT;
         batch.put(Kind.SESSION).u64(id).value().u8(username == null ? withoutUser : WITH_USER);
-        Fields.text(batch, clientId);
-        batch.varint(expiry).varint(away + 1);
+        RecordFields.text(batch, clientId);
+        batch.varint(expiry).varint(offlineSince + 1);
         Will last = will;
-        Fields.flag(batch, last != null);
+        RecordFields.flag(batch, last != null);
         if (last != null) {
             write(last, batch);
         }
         if (username != null) {
-            Fields.text(batch, username);
-            Fields.flag(batch, custody != Custody.HERE);
+            RecordFields.text(batch, username);
+            RecordFields.flag(batch, migrationState != MigrationState.LOCAL);
         }
-        if (custody != Custody.HERE) {
-            Fields.flag(batch, custody == Custody.GIVEN);
+        if (migrationState != MigrationState.LOCAL) {
+            RecordFields.flag(batch, migrationState == MigrationState.TRANSFERRED);
         }
         batch.end();
     }
@@ -140,22 +143,23 @@ public record SessionRecord(
         long expiry = in.varint();
         long away = in.varint() - 1;
         Will will = in.flag() ? readWill(in) : null;
-        Custody custody = Custody.HERE;
+        MigrationState migrationState = MigrationState.LOCAL;
         String username = in.version() == WITH_USER ? in.text() : null;
         if (in.version() == SENT || (username != null && in.flag())) {
-            custody = in.flag() ? Custody.GIVEN : Custody.OFFERED;
+            migrationState = in.flag() ? MigrationState.TRANSFERRED : MigrationState.OFFERED;
         }
         in.end();
-        return new SessionRecord(id, clientId, expiry, away, will, custody).withUsername(username);
+        return new SessionRecord(id, clientId, expiry, away, will, migrationState)
+                .withUsername(username);
     }
 
     private static void write(Will will, Batch out) {
-        Fields.blob(out, will.topic().toUtf8());
-        Fields.blob(out, will.payload());
+        RecordFields.blob(out, will.topic().toUtf8());
+        RecordFields.blob(out, will.payload());
         out.u8(will.qos());
-        Fields.flag(out, will.retain());
+        RecordFields.flag(out, will.retain());
         out.varint(will.delay()).varint(will.messageExpiry() + 1);
-        Fields.blob(out, will.properties());
+        RecordFields.blob(out, will.properties());
     }
 
     private static Will readWill(RecordReader in) {

@@ -34,7 +34,7 @@ public record SubscriptionRecord(
                         | (options.noLocal() ? 4 : 0)
                         | (options.retainAsPublished() ? 8 : 0));
         batch.varint(identifier).varint(generation).varint(since);
-        Fields.texts(batch, keys);
+        RecordFields.texts(batch, keys);
         batch.end();
     }
 

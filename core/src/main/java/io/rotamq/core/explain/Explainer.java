@@ -10,8 +10,8 @@ import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.TopicPermissions;
-import io.rotamq.core.session.PlainRoutes;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
@@ -41,7 +41,7 @@ public final class Explainer {
     private final CoreSettings settings;
     private final SessionLifecycle sessions;
     private final Routes routes;
-    private final PlainRoutes plain;
+    private final PlainSubscriptionIndex plain;
     private final PublishPipeline pipeline;
     private final Authorizer authorizer;
 
@@ -49,7 +49,7 @@ public final class Explainer {
             CoreSettings settings,
             SessionLifecycle sessions,
             Routes routes,
-            PlainRoutes plain,
+            PlainSubscriptionIndex plain,
             PublishPipeline pipeline,
             Authorizer authorizer) {
         this.settings = settings;

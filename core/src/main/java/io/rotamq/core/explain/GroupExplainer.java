@@ -9,12 +9,12 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.DryRun;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Candidate;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
+import io.rotamq.core.strategy.DispatchResult;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.PassOver;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.strategy.Verdict;
+import io.rotamq.core.strategy.SkipReason;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.model.DeliveryPolicy;
@@ -53,10 +53,10 @@ public final class GroupExplainer {
     /** A group that gets live publishes; on its owner shard. */
     public GroupExplanation live(Group group) {
         GroupSettings.Choice choice = group.settings().choice();
-        RoutingKeys keys = group.hasLanes() ? new RoutingKeys(choice.key()) : null;
+        RoutingKeys keys = group.ordersByKey() ? new RoutingKeys(choice.key()) : null;
         List<MemberStatus> members =
                 members(group).stream().map(each -> status(each, keys)).toList();
-        boolean local = group.laneNode() == null;
+        boolean local = group.keyOwnerNode() == null;
         Decision decision =
                 local ? decide(DryRun.of(group, message), keys != null, members) : ELSEWHERE;
         return new GroupExplanation(
@@ -74,10 +74,10 @@ public final class GroupExplainer {
         if (drop != null) {
             return new Decision(Outcome.DROPPED, null, drop.label());
         }
-        if (run.verdict() instanceof Verdict.Awaits(var owner, var _)) {
+        if (run.result() instanceof DispatchResult.AwaitsOwner(var owner, var _)) {
             return new Decision(Outcome.WAITS, idOf(owner), "owner_full");
         }
-        if (!(run.verdict() instanceof Verdict.Chosen(var member, var _))) {
+        if (!(run.result() instanceof DispatchResult.Chosen(var member, var _))) {
             return new Decision(Outcome.WAITS, null, "no_member");
         }
         if (run.blocked()) {
@@ -149,7 +149,7 @@ public final class GroupExplainer {
     }
 
     private static MemberStatus consumer(DispatchPreview.Entry consumer) {
-        String full = consumer.hasCredit() ? null : TraceEvent.label(PassOver.WINDOW_FULL);
+        String full = consumer.hasCredit() ? null : TraceEvent.label(SkipReason.WINDOW_FULL);
         return new MemberStatus(
                 consumer.clientId(),
                 consumer.node(),
@@ -161,14 +161,14 @@ public final class GroupExplainer {
     }
 
     private @Nullable String obstacle(Candidate member, @Nullable RoutingKeys keys) {
-        if (keys != null && !keys.isWantedBy(member, message)) {
+        if (keys != null && !keys.isAcceptedBy(member, message)) {
             return DropReason.KEY_FILTERED.label();
         }
         if (keys != null && member.grant().qos() == 0) {
-            return TraceEvent.label(PassOver.QOS_TOO_LOW);
+            return TraceEvent.label(SkipReason.QOS_TOO_LOW);
         }
-        Claim claim = Claim.dryRun(message);
-        return claim.asks(member) ? null : TraceEvent.label(claim.reason(0));
+        DispatchAttempt attempt = DispatchAttempt.dryRun(message);
+        return attempt.tryMember(member) ? null : TraceEvent.label(attempt.reason(0));
     }
 
     /** Of a large group: the chosen member, the client of interest, then those passed over. */

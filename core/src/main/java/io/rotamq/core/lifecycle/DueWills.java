@@ -15,16 +15,16 @@ public final class DueWills {
     /** Counted, since successive connections may have the same will. Guarded by this. */
     private final Map<Long, Integer> due = new BoundedMap<>(REMEMBERED);
 
-    public synchronized void add(long seal) {
-        due.merge(seal, 1, Integer::sum);
+    public synchronized void add(long digest) {
+        due.merge(digest, 1, Integer::sum);
     }
 
     /** Whether that will is due; if so, the caller becomes responsible for it. */
-    public synchronized boolean take(long seal) {
-        if (seal == 0 || !due.containsKey(seal)) {
+    public synchronized boolean take(long digest) {
+        if (digest == 0 || !due.containsKey(digest)) {
             return false;
         }
-        due.computeIfPresent(seal, (_, count) -> count > 1 ? count - 1 : null);
+        due.computeIfPresent(digest, (_, count) -> count > 1 ? count - 1 : null);
         return true;
     }
 }

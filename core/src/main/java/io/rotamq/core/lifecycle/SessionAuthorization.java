@@ -102,7 +102,7 @@ public final class SessionAuthorization {
      * collect messages that other members could take.
      */
     private static boolean withholdsMessages(@Nullable Member member) {
-        return member != null && member.keepsTurn() && member.group().roster().size() > 1;
+        return member != null && member.queuesWhileOffline() && member.group().roster().size() > 1;
     }
 
     private @Nullable String denial(Identity client, SubscriptionFilter filter) {

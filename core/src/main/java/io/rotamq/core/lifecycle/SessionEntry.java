@@ -1,7 +1,7 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.publish.SessionCommits;
@@ -101,16 +101,16 @@ public final class SessionEntry {
 
     /** Wall-clock milliseconds, or {@link SessionRecord#CONNECTED}. */
     long offlineSince() {
-        return session.state().record().away();
+        return session.state().record().offlineSince();
     }
 
     /** Whether another node may have a copy of the session. */
-    public Custody custody() {
-        return session.state().record().custody();
+    public MigrationState migrationState() {
+        return session.state().record().migrationState();
     }
 
-    public void custody(Custody custody) {
-        session.transfer().custody(custody, pendingWill);
+    public void migrationState(MigrationState migrationState) {
+        session.transfer().migrationState(migrationState, pendingWill);
     }
 
     /** Null on a standalone node, and for a recovered session until the registry answers. */

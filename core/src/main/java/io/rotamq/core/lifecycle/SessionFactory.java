@@ -2,10 +2,10 @@ package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.session.Footprint;
-import io.rotamq.core.session.PlainRoutes;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SessionMemory;
 import io.rotamq.core.session.SessionPort;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class SessionFactory {
     private final SessionPort port;
     private final Routes routes;
-    private final PlainRoutes plain;
+    private final PlainSubscriptionIndex plain;
     private final MemoryBudget memory;
 
-    public SessionFactory(SessionPort port, Routes routes, PlainRoutes plain, MemoryBudget memory) {
+    public SessionFactory(
+            SessionPort port, Routes routes, PlainSubscriptionIndex plain, MemoryBudget memory) {
         this.port = port;
         this.routes = routes;
         this.plain = plain;
@@ -26,17 +27,17 @@ public final class SessionFactory {
 
     /** Null if the budget is exhausted. */
     @Nullable SessionEntry create(String clientId) {
-        Footprint footprint = Footprint.of(clientId, memory);
-        return footprint == null ? null : entry(clientId, footprint);
+        SessionMemory sessionMemory = SessionMemory.reserve(clientId, memory);
+        return sessionMemory == null ? null : entry(clientId, sessionMemory);
     }
 
     /** Ignores the budget: a recovered or migrated session exists nowhere else. */
     SessionEntry recreate(SessionRecord record) {
-        Footprint footprint = Footprint.restored(record.clientId(), memory);
-        SessionEntry entry = entry(record.clientId(), footprint);
+        SessionMemory sessionMemory = SessionMemory.restored(record.clientId(), memory);
+        SessionEntry entry = entry(record.clientId(), sessionMemory);
         Will will = record.will();
         if (will != null) {
-            footprint.restore(will);
+            sessionMemory.restore(will);
             entry.pendingWill = will;
         }
         return entry;
@@ -46,7 +47,7 @@ public final class SessionFactory {
         return !memory.isExhausted() && !port.memory().isExhausted();
     }
 
-    private SessionEntry entry(String clientId, Footprint footprint) {
-        return new SessionEntry(new Session(clientId, port, routes, plain, footprint));
+    private SessionEntry entry(String clientId, SessionMemory sessionMemory) {
+        return new SessionEntry(new Session(clientId, port, routes, plain, sessionMemory));
     }
 }

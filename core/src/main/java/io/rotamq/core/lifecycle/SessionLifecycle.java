@@ -105,7 +105,7 @@ public final class SessionLifecycle {
         if (!present) {
             add(entry);
         }
-        if (!entry.session().footprint().replaceWill(will)) {
+        if (!entry.session().memory().replaceWill(will)) {
             if (present) {
                 entry.session().abandon();
             } else {
@@ -114,7 +114,7 @@ public final class SessionLifecycle {
             return null;
         }
         if (previous != null && !present) {
-            entry.session().transfer().follows(previous.session());
+            entry.session().transfer().inheritDeduplication(previous.session());
         }
         entry.client = client;
         entry.credentialVersion = login.credentialVersion();
@@ -169,7 +169,7 @@ public final class SessionLifecycle {
         Session session = entry.session();
         entry.client = null;
         if (will == null) {
-            session.footprint().replaceWill(null);
+            session.memory().replaceWill(null);
         }
         entry.pendingWill = will;
         if (session.expiryInterval() == 0) {
@@ -187,7 +187,7 @@ public final class SessionLifecycle {
         if (entry.checkOnDisconnect) {
             authorization.checkSession(entry);
         }
-        session.state().away(loop.clock().wallMillis(), will);
+        session.state().disconnected(loop.clock().wallMillis(), will);
         wills.schedule(entry, 0);
         session.state().will(entry.pendingWill);
         if (will == null && cluster != null) {
@@ -208,7 +208,7 @@ public final class SessionLifecycle {
     public SessionEntry restore(SessionRecord record) {
         directory.claim(record.clientId(), loop.index());
         SessionEntry entry = factory.recreate(record);
-        entry.session().restoration().restore(cluster == null ? record.here() : record);
+        entry.session().restorer().restore(cluster == null ? record.asLocal() : record);
         entries.put(record.clientId(), entry);
         return entry;
     }
@@ -216,7 +216,7 @@ public final class SessionLifecycle {
     /** Recreates a session that has moved, as if it were {@linkplain #evict evicted}. */
     public SessionEntry restoreMoved(SessionRecord record) {
         SessionEntry entry = factory.recreate(record);
-        entry.session().restoration().restore(record);
+        entry.session().restorer().restore(record);
         return entry;
     }
 
@@ -252,7 +252,7 @@ public final class SessionLifecycle {
             return;
         }
         if (wasConnected) {
-            session.state().away(wall, entry.pendingWill);
+            session.state().disconnected(wall, entry.pendingWill);
         }
         redispatch.run();
         authorization.checkSession(entry);
@@ -294,7 +294,7 @@ public final class SessionLifecycle {
         for (int work = 0; work < REAUTHORIZE_BATCH && clientIds.hasNext(); work++) {
             SessionEntry entry = entries.get(clientIds.next());
             // A session offered to another node is checked where it resumes.
-            if (entry != null && entry.custody() == SessionRecord.Custody.HERE) {
+            if (entry != null && entry.migrationState() == SessionRecord.MigrationState.LOCAL) {
                 work += entry.session().queued();
                 authorization.checkLogin(entry);
                 authorization.checkSession(entry);
@@ -345,7 +345,7 @@ public final class SessionLifecycle {
     }
 
     private static void erase(Session session) {
-        session.footprint().replaceWill(null);
+        session.memory().replaceWill(null);
         session.state().erase();
     }
 

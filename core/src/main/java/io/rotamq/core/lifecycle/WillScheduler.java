@@ -10,7 +10,7 @@ import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
@@ -55,7 +55,7 @@ public final class WillScheduler {
         if (will == null) {
             return;
         }
-        entry.session().footprint().replaceWill(null);
+        entry.session().memory().replaceWill(null);
         if (cluster == null) {
             publishClaimed(entry, will);
         } else {
@@ -76,13 +76,15 @@ public final class WillScheduler {
      * it is stored for its subscribers. The session's record must be updated in the same batch.
      */
     SessionRecord detach(SessionEntry entry, Will will) {
-        Archive archive =
-                will.qos() > 0 && entry.session().isDurable() ? loop.storage().archive() : null;
-        long number = archive == null ? 0 : archive.numbers().next();
+        MessageStore messageStore =
+                will.qos() > 0 && entry.session().isDurable()
+                        ? loop.storage().messageStore()
+                        : null;
+        long id = messageStore == null ? 0 : messageStore.ids().next();
         SessionRecord detached =
-                SessionRecord.ofWill(number, entry.clientId(), loop.clock().wallMillis(), will);
-        if (archive != null) {
-            detached.put(archive.journal().record());
+                SessionRecord.ofWill(id, entry.clientId(), loop.clock().wallMillis(), will);
+        if (messageStore != null) {
+            detached.put(messageStore.journal().record());
         }
         return detached;
     }
@@ -93,11 +95,12 @@ public final class WillScheduler {
                 publish(
                         Objects.requireNonNull(detached.will()),
                         new Publisher(detached.clientId()));
-        Archive archive = loop.storage().archive();
-        if (archive == null || detached.id() == 0) {
+        MessageStore messageStore = loop.storage().messageStore();
+        if (messageStore == null || detached.id() == 0) {
             return;
         }
-        Runnable delete = () -> SessionRecord.deleteWill(archive.journal().record(), detached.id());
+        Runnable delete =
+                () -> SessionRecord.deleteWill(messageStore.journal().record(), detached.id());
         if (result instanceof Accepted accepted && accepted.commit() != null) {
             accepted.commit().writeWith(delete);
         } else {

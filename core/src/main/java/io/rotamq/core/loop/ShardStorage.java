@@ -1,22 +1,22 @@
 package io.rotamq.core.loop;
 
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.MessageStore;
 import org.jspecify.annotations.Nullable;
 
 /** A shard's journal. Without a store, every commit completes at once. Owned by the shard. */
 public final class ShardStorage {
-    private final @Nullable Archive archive;
+    private final @Nullable MessageStore messageStore;
     private final @Nullable Journal journal;
 
-    public ShardStorage(@Nullable Archive archive) {
-        this.archive = archive;
-        this.journal = archive == null ? null : archive.journal();
+    public ShardStorage(@Nullable MessageStore messageStore) {
+        this.messageStore = messageStore;
+        this.journal = messageStore == null ? null : messageStore.journal();
     }
 
     /** Null without a store. */
-    public @Nullable Archive archive() {
-        return archive;
+    public @Nullable MessageStore messageStore() {
+        return messageStore;
     }
 
     /** The journal position; compare two readings to learn whether anything was written. */

@@ -2,7 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -58,7 +58,7 @@ final class MessageForwarding {
     /** The new owner has the session, and registered its subscriptions at {@code revision}. */
     void start(SessionEntry entry, String owner, long revision) {
         movedSessions++;
-        entry.session().transfer().taken();
+        entry.session().transfer().snapshotAccepted();
         forwardPeriodically(entry, owner, 1);
         stopAfter(entry, owner, revision);
     }
@@ -88,7 +88,7 @@ final class MessageForwarding {
     }
 
     private void forward(SessionEntry entry, String owner, boolean heartbeat) {
-        Luggage queued = snapshots.drainQueued(entry, Custody.GIVEN);
+        Luggage queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
         if (heartbeat || !queued.deliveries().isEmpty()) {
             new Batch(queued).send(owner);
         }
@@ -96,7 +96,7 @@ final class MessageForwarding {
 
     /** Ends an evicted session that was not transferred, and forwards its plain messages. */
     void endAndForward(SessionEntry entry) {
-        Luggage queued = snapshots.drainQueued(entry, Custody.HERE);
+        Luggage queued = snapshots.drainQueued(entry, MigrationState.LOCAL);
         sessions.endEvicted(entry);
         if (!queued.deliveries().isEmpty()) {
             // Before the commit, a crash would have them sent twice.

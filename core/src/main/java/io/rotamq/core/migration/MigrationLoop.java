@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.WillScheduler;
 import io.rotamq.core.loop.EventLoop;
@@ -63,12 +63,12 @@ final class MigrationLoop {
 
     /** Also waits for the QoS 2 publishes from and to a session, which other shards may commit. */
     void afterCommit(SessionEntry entry, Runnable action) {
-        List<Stored> messages = entry.session().transfer().uncommitted();
+        List<StoredMessage> messages = entry.session().transfer().uncommitted();
         afterCommit(() -> awaitPublishes(entry, messages, action));
     }
 
-    private void awaitPublishes(SessionEntry entry, List<Stored> messages, Runnable action) {
-        if (entry.commits().isSettled() && messages.stream().allMatch(Stored::isConfirmed)) {
+    private void awaitPublishes(SessionEntry entry, List<StoredMessage> messages, Runnable action) {
+        if (entry.commits().isSettled() && messages.stream().allMatch(StoredMessage::isConfirmed)) {
             action.run();
         } else {
             schedule(1, () -> awaitPublishes(entry, messages, action));

@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -135,7 +135,7 @@ final class OutboundTransfers {
         private void begin(Runnable done, long deadline) {
             if (!router.peers.isSilent(request.node())) {
                 Luggage snapshot = snapshots.snapshot(entry);
-                entry.custody(Custody.GIVEN);
+                entry.migrationState(MigrationState.TRANSFERRED);
                 loop.afterCommit(() -> send(snapshot, done));
             } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
                 loop.schedule(RETRY_MILLIS, () -> begin(done, deadline));
@@ -175,7 +175,7 @@ final class OutboundTransfers {
                 return;
             }
             if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
-                entry.session().transfer().doubt();
+                entry.session().transfer().snapshotInDoubt();
             }
             forwarding.endAndForward(entry);
         }

@@ -127,7 +127,7 @@ final class OwnedSessions implements ClusterSessions {
                     "this node was taken for lost and the will was published: connect again");
         }
         if (entry.takePendingWill() != null) {
-            session.footprint().replaceWill(null);
+            session.memory().replaceWill(null);
             session.state().will(null);
             if (registration != null) {
                 update(entry, null);

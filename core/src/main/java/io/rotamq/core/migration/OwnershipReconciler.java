@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -51,10 +51,10 @@ final class OwnershipReconciler {
      * gets time to restore it; after that, the first frozen copy to claim it wins.
      */
     private void interruptMigration(SessionEntry entry) {
-        if (entry.isSuperseded() || entry.custody() == Custody.OFFERED) {
+        if (entry.isSuperseded() || entry.migrationState() == MigrationState.OFFERED) {
             owned.markWiped(entry.clientId());
         }
-        if (entry.custody() == Custody.OFFERED) {
+        if (entry.migrationState() == MigrationState.OFFERED) {
             owned.acquisitions.inDoubt.add(entry.clientId());
             awaitRestoredRecord(entry, false);
         }
@@ -63,7 +63,9 @@ final class OwnershipReconciler {
     private void awaitRestoredRecord(SessionEntry entry, boolean waited) {
         String clientId = entry.clientId();
         boolean whole = router.cluster.replicated().lost().isEmpty();
-        if (!isCurrent(entry) || entry.custody() != Custody.OFFERED || isRestored(clientId)) {
+        if (!isCurrent(entry)
+                || entry.migrationState() != MigrationState.OFFERED
+                || isRestored(clientId)) {
             owned.acquisitions.inDoubt.remove(clientId);
         } else if (whole && waited) {
             owned.acquisitions.inDoubt.remove(clientId);
@@ -136,7 +138,7 @@ final class OwnershipReconciler {
                         present -> present == null || router.owners.isOwn(present),
                         null);
             }
-        } else if (entry.custody() != Custody.OFFERED) {
+        } else if (entry.migrationState() != MigrationState.OFFERED) {
             return false;
         } else if (owner != null && owner.node().equals(self) && router.peers.isReplicated(owner)) {
             // The previous process's commit may yet reach the registry, so the copy must stay.
@@ -189,12 +191,12 @@ final class OwnershipReconciler {
         }
         sessions.evict(entry);
         entry.takePendingWill();
-        if (entry.custody() == Custody.OFFERED && router.isReplicated(entry)) {
+        if (entry.migrationState() == MigrationState.OFFERED && router.isReplicated(entry)) {
             owned.resumeForwarding(entry);
             return;
         }
-        if (entry.custody() == Custody.OFFERED) {
-            entry.session().transfer().doubt();
+        if (entry.migrationState() == MigrationState.OFFERED) {
+            entry.session().transfer().snapshotInDoubt();
         }
         forwarding.endAndForward(entry);
     }

@@ -2,7 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -117,12 +117,13 @@ final class ReplicatedTransfers {
     }
 
     private static void freeze(SessionEntry entry) {
-        entry.custody(Custody.OFFERED);
+        entry.migrationState(MigrationState.OFFERED);
         entry.session().transfer().freeze();
     }
 
     private boolean isFrozen(SessionEntry entry) {
-        return entry.custody() == Custody.OFFERED && entry.equals(sessions.find(entry.clientId()));
+        return entry.migrationState() == MigrationState.OFFERED
+                && entry.equals(sessions.find(entry.clientId()));
     }
 
     /** Asks other nodes to fetch more of a stopping node's sessions; true once none is left. */

@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -149,7 +149,7 @@ final class SessionAcquirer {
     }
 
     private static void unfreeze(SessionEntry entry) {
-        entry.custody(Custody.HERE);
+        entry.migrationState(MigrationState.LOCAL);
         entry.snapshots(SessionEntry.Snapshots.NONE);
         entry.session().transfer().unfreeze();
     }
@@ -168,7 +168,7 @@ final class SessionAcquirer {
             }
         } else if (before == null
                 && !(router.isReplicated(entry) && (mode == FetchMode.NOTHING || wiped))
-                && (entry.isSuperseded() || entry.custody() != Custody.HERE)) {
+                && (entry.isSuperseded() || entry.migrationState() != MigrationState.LOCAL)) {
             reconciler.fence(entry);
         } else {
             if ((recorded == null && !wiped) || hasOtherWill(before, entry)) {
@@ -193,9 +193,9 @@ final class SessionAcquirer {
         if (claim != null) {
             claim.run();
         }
-        if (entry.custody() == Custody.OFFERED) {
+        if (entry.migrationState() == MigrationState.OFFERED) {
             unfreeze(entry);
-            sessions.resumeOffline(entry, entry.session().lost());
+            sessions.resumeOffline(entry, entry.session().disconnectRestored());
         }
         if (rolledBack && !entry.session().hasEnded()) {
             entry.session().abandon();
@@ -222,7 +222,7 @@ final class SessionAcquirer {
         if (entry != null) {
             expireDeduplication(entry.session().transfer().deduplicator());
             if (entry.isIdle()) {
-                sessions.resumeOffline(entry, entry.session().lost());
+                sessions.resumeOffline(entry, entry.session().disconnectRestored());
             }
         }
         finish(clientId);

@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -110,7 +110,7 @@ public final class SessionMigration {
                 replicated.send(entry, from, take);
                 reconciler.reviewLater(take.clientId());
             }
-        } else if (entry.custody() != Custody.HERE
+        } else if (entry.migrationState() != MigrationState.LOCAL
                 || (owner != null && owner.holder().equals(router.peers.self()))) {
             outbound.deny(from, take);
         } else {

@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.Clock;
@@ -32,40 +32,44 @@ public final class SessionSnapshots {
 
     /** Copies an evicted session. */
     Luggage snapshot(SessionEntry entry) {
-        return entry.session().transfer().pack(clock, entry.pendingWill(), highWaterMarks.get());
+        return entry.session()
+                .transfer()
+                .snapshot(clock, entry.pendingWill(), highWaterMarks.get());
     }
 
     SessionEntry load(Luggage snapshot) {
         SessionEntry entry = sessions.adopt(snapshot.session());
-        entry.session().transfer().unpack(snapshot, clock, arrivals);
+        entry.session().transfer().importSnapshot(snapshot, clock, arrivals);
         return entry;
     }
 
     /** Removes the queued plain messages from an evicted session. */
-    Luggage drainQueued(SessionEntry entry, Custody custody) {
-        return entry.session().transfer().packRest(clock, custody);
+    Luggage drainQueued(SessionEntry entry, MigrationState custody) {
+        return entry.session().transfer().takeQueued(clock, custody);
     }
 
     void loadQueued(SessionEntry entry, Luggage messages) {
-        entry.session().transfer().unpackRest(messages, clock, arrivals);
+        entry.session().transfer().importForwarded(messages, clock, arrivals);
     }
 
     /** Deletes the local copy of a session that has moved. */
     void deleteMoved(SessionEntry entry) {
-        entry.session().footprint().replaceWill(null);
-        entry.session().transfer().depart();
+        entry.session().memory().replaceWill(null);
+        entry.session().transfer().removeMigrated();
     }
 
     /** Loads a copy that stays frozen until the registry decides on it. */
     SessionEntry loadFrozen(Luggage snapshot) {
         SessionEntry entry = sessions.adopt(snapshot.session());
-        entry.session().transfer().unpack(snapshot, clock, arrivals, Custody.OFFERED);
-        entry.session().transfer().wasOffered();
+        entry.session()
+                .transfer()
+                .importSnapshot(snapshot, clock, arrivals, MigrationState.OFFERED);
+        entry.session().transfer().markSnapshotSent();
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
         return entry;
     }
 
-    SessionTransfer.Rest copyQueued(SessionEntry entry) {
-        return entry.session().transfer().copyRest(clock);
+    SessionTransfer.QueuedMessages copyQueued(SessionEntry entry) {
+        return entry.session().transfer().copyQueued(clock);
     }
 }

@@ -2,7 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -118,7 +118,7 @@ final class ShutdownHandover {
         Offer offer =
                 new Offer(entry, loop.unsolicitedRequest(successor), snapshot.size(), refusals);
         offers.put(clientId, offer);
-        entry.custody(Custody.OFFERED);
+        entry.migrationState(MigrationState.OFFERED);
         loop.afterCommit(
                 () -> {
                     if (isOpen(offer)) {
@@ -133,7 +133,7 @@ final class ShutdownHandover {
             return;
         }
         offers.remove(offer.entry().clientId());
-        offer.entry().custody(Custody.GIVEN);
+        offer.entry().migrationState(MigrationState.TRANSFERRED);
         forwarding.start(offer.entry(), offer.request().node(), answer.revision());
     }
 

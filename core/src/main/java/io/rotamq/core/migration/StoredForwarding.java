@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
@@ -47,10 +47,10 @@ final class StoredForwarding {
         active++;
         SessionTransfer transfer = entry.session().transfer();
         if (entry.snapshots() != SessionEntry.Snapshots.LATEST) {
-            transfer.keepPlain();
+            transfer.keepPlainMessages();
         }
-        entry.custody(Custody.GIVEN);
-        transfer.taken();
+        entry.migrationState(MigrationState.TRANSFERRED);
+        transfer.snapshotAccepted();
         // A later session of the client may be stored by another shard.
         loop.flush();
         Forwarder forwarder = new Forwarder(entry);
@@ -90,12 +90,12 @@ final class StoredForwarding {
                 loop.schedule(INTERVAL_MILLIS, this::next);
             } else {
                 lastSent = loop.now();
-                SessionTransfer.Rest rest = snapshots.copyQueued(entry);
+                SessionTransfer.QueuedMessages rest = snapshots.copyQueued(entry);
                 loop.afterCommit(entry, () -> send(rest));
             }
         }
 
-        private void send(SessionTransfer.Rest rest) {
+        private void send(SessionTransfer.QueuedMessages rest) {
             String clientId = entry.clientId();
             SessionOwners.Known owner = router.owners.owner(clientId);
             Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered(rest, verdict));
@@ -119,7 +119,7 @@ final class StoredForwarding {
         }
 
         /** {@code UNSTORABLE} means that the session exists nowhere. */
-        private void answered(SessionTransfer.Rest rest, Frame.Verdict verdict) {
+        private void answered(SessionTransfer.QueuedMessages rest, Frame.Verdict verdict) {
             if (verdict == Frame.Verdict.UNSTORABLE) {
                 loop.meter()
                         .drop(

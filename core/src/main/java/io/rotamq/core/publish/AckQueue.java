@@ -26,7 +26,7 @@ public final class AckQueue {
 
     /** Whether the acknowledgement of a new publish can be sent at once. */
     public boolean isDue(Accepted publish) {
-        return withheld.isEmpty() && publish.brakes().isEmpty() && publish.isComplete();
+        return withheld.isEmpty() && publish.backpressures().isEmpty() && publish.isComplete();
     }
 
     /** True if the acknowledgement is withheld. */

@@ -4,7 +4,7 @@ import io.rotamq.core.loop.ShardStorage;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;

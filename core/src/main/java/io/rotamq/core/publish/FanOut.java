@@ -2,14 +2,14 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.PendingRemoteAck;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.session.PlainRoutes;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.Archive;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FanOut {
     private final EventLoop loop;
     private final PublishPort shards;
-    private final PlainRoutes plain;
+    private final PlainSubscriptionIndex plain;
     private final Dispatcher dispatcher;
 
     /** Null on a standalone node. */
@@ -28,7 +28,7 @@ public final class FanOut {
     public FanOut(
             EventLoop loop,
             PublishPort shards,
-            PlainRoutes plain,
+            PlainSubscriptionIndex plain,
             Dispatcher dispatcher,
             @Nullable ClusterShard cluster) {
         this.loop = loop;
@@ -74,16 +74,18 @@ public final class FanOut {
     }
 
     /** Returns the brakes of the groups that are behind. */
-    List<Brake> toGroups(Routes.Match match, Message message, boolean persistent) {
-        Archive archive = persistent ? loop.storage().archive() : null;
-        List<Brake> brakes = null;
+    List<Backpressure> toGroups(Routes.Match match, Message message, boolean persistent) {
+        MessageStore messageStore = persistent ? loop.storage().messageStore() : null;
+        List<Backpressure> brakes = null;
         for (Group group : match.groups()) {
-            Keep keep =
-                    archive != null && group.isDurable() ? archive.backlog(message, group) : null;
-            Brake brake = dispatcher.publish(group, message, keep);
-            if (brake != null) {
+            MessageRef ref =
+                    messageStore != null && group.isDurable()
+                            ? messageStore.storeForGroup(message, group)
+                            : null;
+            Backpressure backpressure = dispatcher.publish(group, message, ref);
+            if (backpressure != null) {
                 brakes = brakes == null ? new ArrayList<>(1) : brakes;
-                brakes.add(brake);
+                brakes.add(backpressure);
             }
         }
         return brakes == null ? List.of() : brakes;

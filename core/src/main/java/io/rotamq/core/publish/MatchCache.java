@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.index.TopicCache;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.source.GroupSources;
 import io.rotamq.mqtt.topic.TopicName;

@@ -1,8 +1,8 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.Stored;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.log.AppendListener;
 import java.util.Deque;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingCommit {
     private final PublishPort shards;
-    private final Archive archive;
+    private final MessageStore messageStore;
     private final Message message;
-    private final Stored stored;
+    private final StoredMessage stored;
 
     private boolean mustCommit;
 
@@ -37,11 +37,13 @@ public final class PendingCommit {
     private boolean failed;
 
     /** Waits for the shards in the bit set {@code participants}. */
-    PendingCommit(PublishPort shards, Archive archive, Message message, long participants) {
+    PendingCommit(
+            PublishPort shards, MessageStore messageStore, Message message, long participants) {
         this.shards = shards;
-        this.archive = archive;
+        this.messageStore = messageStore;
         this.message = message;
-        this.stored = new Stored(archive.numbers().next(), participants, this::completeLater);
+        this.stored =
+                new StoredMessage(messageStore.ids().next(), participants, this::completeLater);
         message.store(null, stored);
     }
 
@@ -88,7 +90,7 @@ public final class PendingCommit {
 
     /** The publisher's shard has written its own deliveries. */
     public void submit() {
-        if (stored.arrive()) {
+        if (stored.publisherSubmitted()) {
             complete();
         }
     }
@@ -138,16 +140,16 @@ public final class PendingCommit {
     private void write() {
         written = true;
         boolean wrote = mustCommit;
-        boolean referenced = !stored.releaseIfAlone();
+        boolean referenced = !stored.releaseIfUnshared();
         if (referenced) {
-            archive.put(message, stored);
+            messageStore.put(message, stored);
             wrote = true;
         }
         if (origin != null && awaitsPubrel(origin)) {
             if (appendFailed) {
-                origin.session.state().disown(packetId);
+                origin.session.state().forgetInbound(packetId);
             } else {
-                origin.session.state().recordOwned(packetId);
+                origin.session.state().storeInbound(packetId);
                 wrote = true;
             }
         }
@@ -155,10 +157,10 @@ public final class PendingCommit {
             extraRecord.run();
         }
         if (referenced) {
-            archive.journal().afterHanding(() -> archive.release(stored));
+            messageStore.journal().afterSubmit(() -> messageStore.release(stored));
         }
         if (wrote) {
-            archive.journal().afterCommit(new Completion());
+            messageStore.journal().afterCommit(new Completion());
         } else {
             settle(false);
         }
@@ -167,7 +169,7 @@ public final class PendingCommit {
     @SuppressWarnings("ReferenceEquality") // the identifier may have been reused
     private boolean awaitsPubrel(SessionCommits publisher) {
         return publisher.find(packetId) == this
-                && publisher.session.state().owns(packetId)
+                && publisher.session.state().awaitsPubrel(packetId)
                 && !publisher.session.hasEnded();
     }
 

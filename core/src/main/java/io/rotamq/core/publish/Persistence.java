@@ -1,20 +1,21 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.retained.RetainedWriter;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /** Begins the writes of an admitted message. Owned by one shard. */
 public final class Persistence {
-    private final @Nullable Archive archive;
+    private final @Nullable MessageStore messageStore;
     private final PublishPort shards;
     private final RetainedWriter retained;
 
-    public Persistence(@Nullable Archive archive, PublishPort shards, RetainedWriter retained) {
-        this.archive = archive;
+    public Persistence(
+            @Nullable MessageStore messageStore, PublishPort shards, RetainedWriter retained) {
+        this.messageStore = messageStore;
         this.shards = shards;
         this.retained = retained;
     }
@@ -45,9 +46,9 @@ public final class Persistence {
 
     /** Null without a store. */
     @Nullable PendingCommit begin(Message message, long posted) {
-        return archive == null
+        return messageStore == null
                 ? null
-                : new PendingCommit(shards, archive, message, posted & shards.durableShards());
+                : new PendingCommit(shards, messageStore, message, posted & shards.durableShards());
     }
 
     boolean mayHavePersistentSubscriber(Routes.Match match, Message message) {

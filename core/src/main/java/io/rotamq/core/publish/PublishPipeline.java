@@ -6,8 +6,8 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.Stream;
@@ -99,7 +99,7 @@ public final class PublishPipeline {
         }
         fanOut.toShards(match, message, posted);
         fanOut.toPeers(match, message);
-        List<Brake> brakes = fanOut.toGroups(match, message, commit != null);
+        List<Backpressure> brakes = fanOut.toGroups(match, message, commit != null);
         PendingRemoteAck remoteAcks = fanOut.finish();
 
         // Acknowledge: the publisher's AckQueue waits for these three conditions.

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicName;
 
@@ -24,5 +24,5 @@ public interface PublishPort {
     void completeLater(PendingCommit commit);
 
     /** Notifies the shards that wait for a message's commit. */
-    void committed(Stored stored);
+    void committed(StoredMessage stored);
 }

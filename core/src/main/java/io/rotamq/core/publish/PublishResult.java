@@ -2,7 +2,7 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.cluster.PendingRemoteAck;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +12,13 @@ public sealed interface PublishResult {
      * The message was routed, and may be acknowledged once it {@link #isComplete}.
      *
      * @param matched whether any subscription matches
-     * @param brakes back-pressure from groups that are behind
+     * @param backpressures back-pressure from groups that are behind
      * @param commit null if nothing is stored
      * @param remoteAcks null if no other node has to answer
      */
     record Accepted(
             boolean matched,
-            List<Brake> brakes,
+            List<Backpressure> backpressures,
             @Nullable PendingCommit commit,
             @Nullable PendingRemoteAck remoteAcks)
             implements PublishResult {
@@ -29,7 +29,7 @@ public sealed interface PublishResult {
 
         public static Accepted of(
                 boolean matched,
-                List<Brake> brakes,
+                List<Backpressure> brakes,
                 @Nullable PendingCommit commit,
                 @Nullable PendingRemoteAck remoteAcks) {
             if (brakes.isEmpty() && commit == null && remoteAcks == null) {
@@ -39,8 +39,8 @@ public sealed interface PublishResult {
         }
 
         boolean isComplete() {
-            for (int i = 0; i < brakes.size(); i++) {
-                if (brakes.get(i).isOn()) {
+            for (int i = 0; i < backpressures.size(); i++) {
+                if (backpressures.get(i).isOn()) {
                     return false;
                 }
             }

@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent.Field;

@@ -6,7 +6,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Puback;
@@ -86,14 +86,14 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         if (accepted.remoteAcks() != null) {
             accepted.remoteAcks().whenSettled(acks::release);
         }
-        if (acks.acknowledge(ACK, accepted) && !accepted.brakes().isEmpty()) {
+        if (acks.acknowledge(ACK, accepted) && !accepted.backpressures().isEmpty()) {
             meter.count(Counter.ACKS_WITHHELD);
             throttled.add(this);
         }
     }
 
     @Override
-    public boolean relieved(Brake brake) {
+    public boolean backpressureReleased(Backpressure backpressure) {
         return acks.release();
     }
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -12,7 +12,7 @@ public final class ThrottledPublishers {
     /** A publisher whose acknowledgements are withheld, or whose socket is not read. */
     public interface Throttled {
         /** A brake was released; true if the publisher is no longer throttled. */
-        boolean relieved(Brake brake);
+        boolean backpressureReleased(Backpressure backpressure);
     }
 
     public void add(Throttled publisher) {
@@ -23,9 +23,9 @@ public final class ThrottledPublishers {
         publishers.remove(publisher);
     }
 
-    public void relieved(Brake brake) {
+    public void backpressureReleased(Backpressure backpressure) {
         for (Throttled publisher : new ArrayList<>(publishers)) {
-            if (publisher.relieved(brake)) {
+            if (publisher.backpressureReleased(backpressure)) {
                 publishers.remove(publisher);
             }
         }

@@ -4,20 +4,19 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.ForwardKey;
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Pending;
-import io.rotamq.core.share.StoredMessages;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ public final class BacklogRecovery {
     private final MemoryBudget memory;
     private final GroupMailboxes mailboxes;
     private final @Nullable Cluster cluster;
-    private final Map<Group, List<Pending>> backlogs = new LinkedHashMap<>();
+    private final Map<Group, List<BacklogEntry>> backlogs = new LinkedHashMap<>();
     private final List<Orphan> orphans = new ArrayList<>();
     private final Set<ForwardKey> inDoubt = new HashSet<>();
     private long deadline = Long.MAX_VALUE;
@@ -63,15 +62,15 @@ public final class BacklogRecovery {
     /** Posts to the shard that owns a group. */
     public interface GroupMailboxes {
         /** Appends a message to the backlog. */
-        void enqueue(Group group, Pending message);
+        void enqueue(Group group, BacklogEntry message);
 
         /** Merges messages into the backlog by arrival. */
-        void takeBack(Group group, List<Pending> messages);
+        void requeue(Group group, List<BacklogEntry> messages);
     }
 
-    private record Orphan(SubscriptionFilter group, Pending pending) {}
+    private record Orphan(SubscriptionFilter group, BacklogEntry entry) {}
 
-    void restore(BacklogRecord record, StoredMessages messages, Batch repairs) {
+    void restore(BacklogRecord record, RecoveredMessages messages, Batch repairs) {
         Message message = messages.get(record.message());
         if (message == null) {
             BacklogRecord.delete(repairs, record.group(), record.message());
@@ -84,23 +83,25 @@ public final class BacklogRecovery {
         }
         SubscriptionFilter filter = SubscriptionFilter.parse(record.group());
         Group group = filter == null ? null : group(filter);
-        if (!record.begun() && group != null) {
+        if (!record.maybeSent() && group != null) {
             add(group, replay(record, message));
-        } else if (!record.begun() && filter != null && cluster != null) {
+        } else if (!record.maybeSent() && filter != null && cluster != null) {
             orphans.add(new Orphan(filter, replay(record, message)));
         } else {
             BacklogRecord.delete(repairs, record.group(), record.message());
             loop.meter()
                     .drop(
-                            record.begun() ? DropReason.QOS2_SESSION_ENDED : DropReason.GROUP_ENDED,
+                            record.maybeSent()
+                                    ? DropReason.QOS2_SESSION_ENDED
+                                    : DropReason.GROUP_ENDED,
                             LogSubject.of("group", record.group()));
         }
     }
 
-    private void restoreForward(ReplicatedNodes nodes, ForwardKey key, Pending pending) {
-        Keep keep = Objects.requireNonNull(pending.keep());
+    private void restoreForward(ReplicatedNodes nodes, ForwardKey key, BacklogEntry entry) {
+        MessageRef ref = Objects.requireNonNull(entry.ref());
         if (key.group().isEmpty()) {
-            nodes.restoreForward(key.node(), pending.message(), keep);
+            nodes.restoreForward(key.node(), entry.message(), ref);
         } else {
             inDoubt.add(key);
             nodes.inDoubt()
@@ -108,28 +109,23 @@ public final class BacklogRecovery {
                             key,
                             accepted ->
                                     loop.execute(
-                                            () ->
-                                                    resolved(
-                                                            key,
-                                                            pending.message(),
-                                                            keep,
-                                                            accepted)));
+                                            () -> resolved(key, entry.message(), ref, accepted)));
         }
     }
 
-    private void resolved(ForwardKey key, Message message, Keep keep, boolean accepted) {
-        Archive archive = Objects.requireNonNull(loop.storage().archive());
+    private void resolved(ForwardKey key, Message message, MessageRef ref, boolean accepted) {
+        MessageStore messageStore = Objects.requireNonNull(loop.storage().messageStore());
         inDoubt.remove(key);
         if (accepted) {
-            archive.drop(keep);
+            messageStore.drop(ref);
         } else {
-            Keep returned = Keep.backlog(keep.stored(), key.group());
-            archive.notBegun(returned);
-            archive.erase(keep);
+            MessageRef returned = MessageRef.backlog(ref.stored(), key.group());
+            messageStore.markUnsent(returned);
+            messageStore.deleteRecord(ref);
             orphans.add(
                     new Orphan(
                             Objects.requireNonNull(SubscriptionFilter.parse(key.group())),
-                            new Pending(message, null, null, returned)));
+                            new BacklogEntry(message, null, null, returned)));
         }
     }
 
@@ -152,14 +148,14 @@ public final class BacklogRecovery {
         return name == null ? null : routes.group(name, filter.filter());
     }
 
-    private static Pending replay(BacklogRecord record, Message message) {
-        Stored stored = Objects.requireNonNull(message.stored());
-        stored.restored();
-        return new Pending(message, null, null, Archive.replay(record, stored));
+    private static BacklogEntry replay(BacklogRecord record, Message message) {
+        StoredMessage stored = Objects.requireNonNull(message.stored());
+        stored.addRecoveredReference();
+        return new BacklogEntry(message, null, null, MessageStore.replay(record, stored));
     }
 
-    private void add(Group group, Pending pending) {
-        backlogs.computeIfAbsent(group, _ -> new ArrayList<>()).add(pending);
+    private void add(Group group, BacklogEntry entry) {
+        backlogs.computeIfAbsent(group, _ -> new ArrayList<>()).add(entry);
     }
 
     /**
@@ -174,18 +170,18 @@ public final class BacklogRecovery {
                     if (group.settings().choice().strategy() == StrategyName.KEY_SHARED) {
                         messages.forEach(next -> mailboxes.enqueue(group, next));
                     } else {
-                        mailboxes.takeBack(group, messages);
+                        mailboxes.requeue(group, messages);
                     }
                 });
     }
 
-    private void drain(BiConsumer<Group, List<Pending>> post) {
+    private void drain(BiConsumer<Group, List<BacklogEntry>> post) {
         backlogs.forEach(
                 (group, messages) -> {
                     messages.sort(Comparator.comparingLong(next -> next.message().arrival()));
-                    for (Pending pending : messages) {
-                        group.rises(pending.message());
-                        memory.charge(Pending.cost(pending.message()));
+                    for (BacklogEntry entry : messages) {
+                        group.addPending(entry.message());
+                        memory.charge(BacklogEntry.cost(entry.message()));
                     }
                     post.accept(group, messages);
                 });
@@ -209,7 +205,7 @@ public final class BacklogRecovery {
         }
         orphans.removeIf(this::addIfGroupExists);
         loop.storage().flush();
-        drain(mailboxes::takeBack);
+        drain(mailboxes::requeue);
         if (now >= deadline) {
             orphans.forEach(this::drop);
             orphans.clear();
@@ -219,7 +215,7 @@ public final class BacklogRecovery {
     private boolean addIfGroupExists(Orphan orphan) {
         Group group = group(orphan.group());
         if (group != null) {
-            add(group, orphan.pending());
+            add(group, orphan.entry());
         }
         return group != null;
     }
@@ -227,7 +223,7 @@ public final class BacklogRecovery {
     private void drop(Orphan orphan) {
         loop.meter()
                 .drop(DropReason.GROUP_ENDED, LogSubject.of("group", orphan.group().toString()));
-        Objects.requireNonNull(loop.storage().archive())
-                .drop(Objects.requireNonNull(orphan.pending().keep()));
+        Objects.requireNonNull(loop.storage().messageStore())
+                .drop(Objects.requireNonNull(orphan.entry().ref()));
     }
 }

@@ -1,10 +1,10 @@
 package io.rotamq.core.recovery;
 
 import io.rotamq.core.durable.BacklogRecord;
+import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.durable.MessageRecord;
-import io.rotamq.core.durable.Numbers;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.StartsRecord;
+import io.rotamq.core.durable.StartCountRecord;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
@@ -13,8 +13,7 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.session.Routes;
-import io.rotamq.core.share.StoredMessages;
+import io.rotamq.core.route.Routes;
 import java.util.List;
 
 /**
@@ -26,7 +25,7 @@ import java.util.List;
  */
 public final class Recovery {
     private final Store store;
-    private final Numbers numbers;
+    private final IdGenerator ids;
     private final Routes routes;
     private final RetainedStore retained;
     private final BacklogRecovery backlogs;
@@ -37,13 +36,13 @@ public final class Recovery {
 
     public Recovery(
             Store store,
-            Numbers numbers,
+            IdGenerator ids,
             Routes routes,
             RetainedStore retained,
             BacklogRecovery backlogs,
             List<Target> shards) {
         this.store = store;
-        this.numbers = numbers;
+        this.ids = ids;
         this.routes = routes;
         this.retained = retained;
         this.backlogs = backlogs;
@@ -56,7 +55,8 @@ public final class Recovery {
     public void run(Store.Progress progress) {
         Target first = shards.getFirst();
         Clock clock = first.loop().clock();
-        StoredMessages messages = new StoredMessages(clock, () -> first.sequence().nextIdentity(1));
+        RecoveredMessages messages =
+                new RecoveredMessages(clock, () -> first.sequence().nextIdentity(1));
         SessionRecovery sessions = new SessionRecovery(shards, messages, backlogs, repairs);
         RetainedRecovery retainedMessages =
                 new RetainedRecovery(retained, sessions, clock, repairs);
@@ -100,14 +100,14 @@ public final class Recovery {
         store.forEach(
                 Kind.META,
                 (key, value) -> {
-                    if (StartsRecord.isKey(key)) {
-                        starts[0] = StartsRecord.read(value).starts();
+                    if (StartCountRecord.isKey(key)) {
+                        starts[0] = StartCountRecord.read(value).starts();
                     }
                 });
-        StartsRecord next = new StartsRecord(starts[0] + 1);
+        StartCountRecord next = new StartCountRecord(starts[0] + 1);
         next.put(repairs);
-        numbers.start(next.starts());
-        routes.startGenerations(numbers.next());
+        ids.start(next.starts());
+        routes.startGenerations(ids.next());
     }
 
     /** Ignores the outcome of the repairs; a failure shows with the next commit. */

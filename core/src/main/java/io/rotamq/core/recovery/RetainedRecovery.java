@@ -46,7 +46,7 @@ final class RetainedRecovery {
     /** A replay's own record comes first, then one for each topic already sent. */
     void replay(byte[] key, byte[] value) {
         ReplayRecord record = ReplayRecord.read(key, value);
-        TopicName topic = record.passed();
+        TopicName topic = record.sentTopic();
         if (topic == null) {
             finishReplay();
             current = record;
@@ -62,10 +62,10 @@ final class RetainedRecovery {
             Session session = sessions.find(record.session());
             boolean resumed =
                     session != null
-                            && session.restoration()
+                            && session.restorer()
                                     .replay(record, retained.matching(filter.filter()), sent);
             if (!resumed) {
-                ReplayRecord.delete(repairs, record.session(), record.number());
+                ReplayRecord.delete(repairs, record.session(), record.id());
             }
         }
         current = null;

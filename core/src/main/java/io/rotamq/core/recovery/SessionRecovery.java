@@ -4,7 +4,7 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Batch;
@@ -12,9 +12,8 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.session.Restoration;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.StoredMessages;
+import io.rotamq.core.session.SessionRestorer;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Restores sessions with their subscriptions, deliveries and wills. */
 final class SessionRecovery {
     private final List<Recovery.Target> shards;
-    private final StoredMessages messages;
+    private final RecoveredMessages messages;
     private final BacklogRecovery backlogs;
     private final Batch repairs;
     private final Map<Long, SessionEntry> entries = new HashMap<>();
@@ -46,11 +45,11 @@ final class SessionRecovery {
     final Set<Long> uncommitted = new HashSet<>();
 
     private @Nullable Session restoring;
-    private @Nullable Restoration restoration;
+    private @Nullable SessionRestorer restorer;
 
     SessionRecovery(
             List<Recovery.Target> shards,
-            StoredMessages messages,
+            RecoveredMessages messages,
             BacklogRecovery backlogs,
             Batch repairs) {
         this.shards = shards;
@@ -68,9 +67,9 @@ final class SessionRecovery {
         SessionRecord record = SessionRecord.read(key, value);
         if (record.isWill()) {
             wills.add(record);
-        } else if (record.custody() == Custody.GIVEN && isReplicated()) {
+        } else if (record.migrationState() == MigrationState.TRANSFERRED && isReplicated()) {
             entries.put(record.id(), shardOf(record.clientId()).sessions().restoreMoved(record));
-        } else if (record.custody() == Custody.GIVEN) {
+        } else if (record.migrationState() == MigrationState.TRANSFERRED) {
             transferred.add(record.id());
             SessionRecord.delete(repairs, record.id(), true);
         } else if (clientIds.add(record.clientId())) {
@@ -105,7 +104,7 @@ final class SessionRecovery {
             if (session == null) {
                 SubscriptionRecord.delete(repairs, record.session(), record.filter());
             } else {
-                session.restoration().restore(record);
+                session.restorer().restore(record);
             }
         }
         subscriptions.clear();
@@ -117,7 +116,7 @@ final class SessionRecovery {
         if (session == null) {
             record.delete(repairs);
         } else {
-            session.state().own(record.packetId());
+            session.state().acceptInbound(record.packetId());
         }
     }
 
@@ -126,7 +125,7 @@ final class SessionRecovery {
         Session session = find(record.session());
         Message message = messages.get(record.message());
         if (session != null && message != null) {
-            restoration(session).restore(record, message);
+            restorer(session).restore(record, message);
             return;
         }
         DeliveryRecord.delete(repairs, record.session(), record.sequence());
@@ -140,7 +139,7 @@ final class SessionRecovery {
     /** Returns an ended session's delivery to its group, unless that could duplicate QoS 2. */
     private void redispatch(DeliveryRecord record, Message message) {
         boolean shared = !record.group().isEmpty();
-        boolean qos1 = Math.min(record.terms().qos(), message.qos()) == 1;
+        boolean qos1 = Math.min(record.options().qos(), message.qos()) == 1;
         if (transferred.contains(record.session())) {
             Meter meter = shards.getFirst().loop().meter();
             if (!shared || !qos1) {
@@ -153,7 +152,7 @@ final class SessionRecovery {
             }
             meter.count(Counter.CLUSTER_UNCERTAIN);
         }
-        if (shared && (qos1 || record.stage() == DeliveryRecord.Stage.WAITING)) {
+        if (shared && (qos1 || record.stage() == DeliveryRecord.Stage.QUEUED)) {
             BacklogRecord returned = new BacklogRecord(record.group(), record.message(), false);
             returned.put(repairs);
             backlogs.restore(returned, messages, repairs);
@@ -161,12 +160,12 @@ final class SessionRecovery {
     }
 
     /** A session's deliveries are adjacent in the store. */
-    private Restoration restoration(Session session) {
-        if (restoration == null || !session.equals(restoring)) {
-            restoration = session.restoration();
+    private SessionRestorer restorer(Session session) {
+        if (restorer == null || !session.equals(restoring)) {
+            restorer = session.restorer();
             restoring = session;
         }
-        return restoration;
+        return restorer;
     }
 
     /** Queues the wills first, so that they precede those of the same clients' later sessions. */
@@ -176,24 +175,24 @@ final class SessionRecovery {
             shard.loop().execute(() -> shard.sessions().wills().publishDetached(will));
         }
         for (SessionEntry entry : entries.values()) {
-            if (entry.custody() != Custody.HERE && isReplicated()) {
+            if (entry.migrationState() != MigrationState.LOCAL && isReplicated()) {
                 resumeMigration(entry);
-            } else if (entry.custody() == Custody.OFFERED) {
+            } else if (entry.migrationState() == MigrationState.OFFERED) {
                 // Suspended until the registry says whether another node accepted it.
-                entry.session().transfer().wasOffered();
+                entry.session().transfer().markSnapshotSent();
             } else {
                 Recovery.Target shard = shardOf(entry.clientId());
-                Runnable redispatch = entry.session().lost();
+                Runnable redispatch = entry.session().disconnectRestored();
                 shard.loop().execute(() -> shard.sessions().resumeOffline(entry, redispatch));
             }
         }
     }
 
     private void resumeMigration(SessionEntry entry) {
-        entry.session().transfer().wasOffered();
+        entry.session().transfer().markSnapshotSent();
         entry.session().transfer().freeze();
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
-        if (entry.custody() == Custody.GIVEN) {
+        if (entry.migrationState() == MigrationState.TRANSFERRED) {
             Recovery.Target shard = shardOf(entry.clientId());
             shard.loop()
                     .execute(

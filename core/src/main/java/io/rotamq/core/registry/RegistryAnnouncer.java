@@ -3,9 +3,9 @@ package io.rotamq.core.registry;
 import io.rotamq.core.registry.AnnouncedRecord.Waiter;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
-import io.rotamq.core.session.Routes.Announcer;
+import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -178,7 +178,7 @@ public final class RegistryAnnouncer implements Announcer {
 
     private static MemberRecord describe(Member member) {
         Recipient session = member.recipient();
-        Attachment attachment = session.attachment();
+        ConnectionDetails attachment = session.connectionDetails();
         int[] identifiers = member.grant().identifiers();
         return new MemberRecord(
                 member.grant().qos(),
@@ -186,7 +186,7 @@ public final class RegistryAnnouncer implements Announcer {
                 session.isPersistent(),
                 session.isDurable(),
                 attachment == null ? 0 : attachment.window(),
-                attachment == null ? Long.MAX_VALUE : attachment.largest(),
+                attachment == null ? Long.MAX_VALUE : attachment.maximumPacketSize(),
                 member.keys().globs(),
                 identifiers.length == 0 ? 0 : identifiers[0]);
     }
@@ -340,7 +340,7 @@ public final class RegistryAnnouncer implements Announcer {
      * Reconciles this node's records with a snapshot: rewrites those that are missing or wrong, and
      * removes those left by an earlier process.
      *
-     * @return the members whose {@linkplain Member#since revision} has changed
+     * @return the members whose {@linkplain Member#onlineSince revision} has changed
      */
     public synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
         // Writes race with the first snapshot. Later, a newer revision proves nothing: the
@@ -404,10 +404,10 @@ public final class RegistryAnnouncer implements Announcer {
         if (member.joined() == 0 || entry.created() < member.joined()) {
             member.joined(entry.created());
         }
-        if (member.since() == entry.revision()) {
+        if (member.onlineSince() == entry.revision()) {
             return null;
         }
-        member.since(entry.revision());
+        member.onlineSince(entry.revision());
         return member;
     }
 

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerSync {
     /** Maximum bytes of a digest or request frame. */
-    static final int PIECE = 200 << 10;
+    static final int FRAME_BYTES = 200 << 10;
 
     /** Bytes per topic, besides its name. */
-    static final long ELEMENT = 32;
+    static final long BYTES_PER_TOPIC = 32;
 
     /** Bytes per tick, so that other traffic is not delayed. */
-    private static final long PORTION = 1 << 20;
+    private static final long BYTES_PER_TICK = 1 << 20;
 
     private final String peer;
     private final Link link;
@@ -48,7 +48,7 @@ final class PeerSync {
     /** The latest topic of the digest that is being sent; null if none is. */
     private @Nullable String digested;
 
-    private long left = PORTION;
+    private long tickBudget = BYTES_PER_TICK;
     private boolean up;
 
     PeerSync(String peer, Link link, RetainedStore topics) {
@@ -81,7 +81,7 @@ final class PeerSync {
     }
 
     void tick() {
-        left = PORTION;
+        tickBudget = BYTES_PER_TICK;
         flush();
     }
 
@@ -118,7 +118,7 @@ final class PeerSync {
     }
 
     /** Requests topics that an unreachable peer had advertised. */
-    void ask(Set<String> more) {
+    void request(Set<String> more) {
         if (up) {
             requests.addAll(more);
             flush();
@@ -152,12 +152,12 @@ final class PeerSync {
 
     /** Sends queued frames, within the budget of a tick. */
     private void flush() {
-        while (up && left > 0) {
-            long said = sendNext();
-            if (said == 0) {
+        while (up && tickBudget > 0) {
+            long sent = sendNext();
+            if (sent == 0) {
                 return;
             }
-            left -= said;
+            tickBudget -= sent;
         }
     }
 
@@ -174,27 +174,27 @@ final class PeerSync {
     }
 
     private long sendRequests() {
-        List<String> piece = piece(requests);
-        if (!send(new RetainedWanted(piece))) {
+        List<String> batch = nextBatch(requests);
+        if (!send(new RetainedWanted(batch))) {
             return 0;
         }
-        piece.forEach(requests::remove);
-        return weight(piece);
+        batch.forEach(requests::remove);
+        return weight(batch);
     }
 
     private long sendDigest(String after) {
-        List<Known> piece = topics.known(after, PIECE);
-        if (!send(new RetainedDigest(piece, piece.isEmpty()))) {
+        List<Known> batch = topics.known(after, FRAME_BYTES);
+        if (!send(new RetainedDigest(batch, batch.isEmpty()))) {
             return 0;
         }
-        digested = piece.isEmpty() ? null : piece.getLast().topic();
-        return ELEMENT + weight(piece.stream().map(Known::topic).toList());
+        digested = batch.isEmpty() ? null : batch.getLast().topic();
+        return BYTES_PER_TOPIC + weight(batch.stream().map(Known::topic).toList());
     }
 
     private long sendAdverts() {
-        List<String> piece = piece(adverts);
+        List<String> batch = nextBatch(adverts);
         List<Known> known = new ArrayList<>();
-        for (String topic : piece) {
+        for (String topic : batch) {
             Known one = topics.known(topic);
             if (one != null) {
                 known.add(one);
@@ -203,8 +203,8 @@ final class PeerSync {
         if (!known.isEmpty() && !send(new RetainedDigest(known, false))) {
             return 0;
         }
-        piece.forEach(adverts::remove);
-        return weight(piece);
+        batch.forEach(adverts::remove);
+        return weight(batch);
     }
 
     private long sendChange(String topic) {
@@ -213,7 +213,7 @@ final class PeerSync {
             return 0;
         }
         unsent.remove(topic);
-        return ELEMENT
+        return BYTES_PER_TOPIC
                 + topic.length()
                 + (change == null ? 0 : change.message().publish().payload().length);
     }
@@ -222,18 +222,18 @@ final class PeerSync {
         return link.send(peer, frame) == Sent.QUEUED;
     }
 
-    private static List<String> piece(Set<String> from) {
-        List<String> piece = new ArrayList<>();
+    private static List<String> nextBatch(Set<String> from) {
+        List<String> batch = new ArrayList<>();
         long size = 0;
-        for (Iterator<String> all = from.iterator(); all.hasNext() && size < PIECE; ) {
+        for (Iterator<String> all = from.iterator(); all.hasNext() && size < FRAME_BYTES; ) {
             String topic = all.next();
-            piece.add(topic);
-            size += ELEMENT + topic.length();
+            batch.add(topic);
+            size += BYTES_PER_TOPIC + topic.length();
         }
-        return piece;
+        return batch;
     }
 
-    private static long weight(List<String> piece) {
-        return piece.stream().mapToLong(topic -> ELEMENT + topic.length()).sum();
+    private static long weight(List<String> batch) {
+        return batch.stream().mapToLong(topic -> BYTES_PER_TOPIC + topic.length()).sum();
     }
 }

@@ -108,7 +108,7 @@ public final class RetainedReplication {
         sync.down();
         Set<String> awaited = Set.copyOf(sync.awaited());
         if (!awaited.isEmpty()) {
-            others(peer).forEach(other -> other.ask(awaited));
+            others(peer).forEach(other -> other.request(awaited));
         }
     }
 

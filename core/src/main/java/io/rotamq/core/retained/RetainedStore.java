@@ -1,7 +1,7 @@
 package io.rotamq.core.retained;
 
 import io.rotamq.core.durable.RetainedRecord;
-import io.rotamq.core.durable.RetainedRecord.Mark;
+import io.rotamq.core.durable.RetainedRecord.TopicVersion;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.index.RetainedMessages;
 import io.rotamq.core.link.Frame;
@@ -11,7 +11,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.retained.RetainedVersions.Stamp;
 import io.rotamq.core.retained.RetainedVersions.State;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -30,7 +30,7 @@ public final class RetainedStore {
     private final @Nullable RetainedVersions versions;
 
     /** Tombstones evicted early and not counted yet. */
-    private int forgotten;
+    private int evictedEarly;
 
     public RetainedStore(
             CoreSettings.Limits limits, long seed, @Nullable RetainedVersions versions) {
@@ -46,13 +46,13 @@ public final class RetainedStore {
      * @param stamp its replication version; null if none is kept
      */
     private record Change(TopicName topic, @Nullable Message message, @Nullable Stamp stamp) {
-        void write(Archive archive) {
-            Batch batch = archive.journal().record();
-            Mark mark = stamp == null ? null : mark(stamp);
+        void write(MessageStore messageStore) {
+            Batch batch = messageStore.journal().record();
+            TopicVersion stored = stamp == null ? null : toRecord(stamp);
             if (message != null) {
-                new RetainedRecord(archive.content(message), mark).put(batch);
-            } else if (mark != null && archive.journal().accepts()) {
-                RetainedRecord.vacant(topic, mark).put(batch);
+                new RetainedRecord(messageStore.content(message), stored).put(batch);
+            } else if (stored != null && messageStore.journal().accepts()) {
+                RetainedRecord.tombstone(topic, stored).put(batch);
             } else {
                 RetainedRecord.delete(batch, topic);
             }
@@ -64,11 +64,14 @@ public final class RetainedStore {
     /**
      * A publish with RETAIN; with an empty payload it only removes [MQTT-3.3.1-6] [MQTT-3.3.1-7].
      */
-    private Decision decide(Message message, @Nullable Version version, @Nullable Archive archive) {
+    private Decision decide(
+            Message message, @Nullable Version version, @Nullable MessageStore messageStore) {
         boolean removes = message.publish().payload().length == 0;
         boolean kept =
-                !removes && hasRoomFor(message) && (archive == null || archive.journal().accepts());
-        State state = kept ? State.HELD : removes ? State.REMOVED : State.MISSING;
+                !removes
+                        && hasRoomFor(message)
+                        && (messageStore == null || messageStore.journal().accepts());
+        State state = kept ? State.PRESENT : removes ? State.REMOVED : State.MISSING;
         Stamp stamp =
                 version == null
                         ? null
@@ -78,9 +81,9 @@ public final class RetainedStore {
                 new Change(message.topic(), kept ? message : null, stamp));
     }
 
-    private void execute(Change change, @Nullable Archive archive) {
-        if (archive != null) {
-            change.write(archive);
+    private void execute(Change change, @Nullable MessageStore messageStore) {
+        if (messageStore != null) {
+            change.write(messageStore);
         }
         replay(change);
     }
@@ -100,17 +103,17 @@ public final class RetainedStore {
     }
 
     /** Retains the message without replicating it; false if there is no room for it. */
-    synchronized boolean put(Message message, @Nullable Archive archive) {
-        Decision decision = decide(message, null, archive);
-        execute(decision.change(), archive);
-        flush(archive);
+    synchronized boolean put(Message message, @Nullable MessageStore messageStore) {
+        Decision decision = decide(message, null, messageStore);
+        execute(decision.change(), messageStore);
+        flush(messageStore);
         return decision.reply() == Outcome.APPLIED;
     }
 
     /** Called under the monitor, so that the store has the same order as memory. */
-    private static void flush(@Nullable Archive archive) {
-        if (archive != null) {
-            archive.journal().flush();
+    private static void flush(@Nullable MessageStore messageStore) {
+        if (messageStore != null) {
+            messageStore.journal().flush();
         }
     }
 
@@ -136,36 +139,37 @@ public final class RetainedStore {
     }
 
     /** Applies a change from any node. The newest version wins, whatever the order of arrival. */
-    synchronized Outcome apply(Message message, Version version, @Nullable Archive archive) {
+    synchronized Outcome apply(
+            Message message, Version version, @Nullable MessageStore messageStore) {
         String topic = message.topic().toString();
         boolean removes = message.publish().payload().length == 0;
         if (!versions().isNewer(topic, version, !removes)) {
             return Outcome.STALE;
         }
-        Decision decision = decide(message, version, archive);
-        execute(decision.change(), archive);
-        forgetOld(archive);
-        flush(archive);
+        Decision decision = decide(message, version, messageStore);
+        execute(decision.change(), messageStore);
+        evictTombstones(messageStore);
+        flush(messageStore);
         return decision.reply();
     }
 
-    private static Mark mark(Stamp stamp) {
+    private static TopicVersion toRecord(Stamp stamp) {
         Version version = stamp.version();
         boolean missing = stamp.state() == State.MISSING;
-        return new Mark(version.time(), version.node(), stamp.since(), missing);
+        return new TopicVersion(version.time(), version.node(), stamp.since(), missing);
     }
 
-    private void forgetOld(@Nullable Archive archive) {
-        for (Stamp stamp : versions().evictable(RetainedVersions.REMEMBERED)) {
-            forgotten += versions().isEarly(stamp) ? 1 : 0;
-            execute(new Change(TopicName.of(stamp.topic()), null, null), archive);
+    private void evictTombstones(@Nullable MessageStore messageStore) {
+        for (Stamp stamp : versions().evictable(RetainedVersions.MAXIMUM_TOMBSTONES)) {
+            evictedEarly += versions().isEarly(stamp) ? 1 : 0;
+            execute(new Change(TopicName.of(stamp.topic()), null, null), messageStore);
         }
     }
 
     /** The number of tombstones evicted early since the last call. */
-    synchronized int forgotten() {
-        int count = forgotten;
-        forgotten = 0;
+    synchronized int evictedEarly() {
+        int count = evictedEarly;
+        evictedEarly = 0;
         return count;
     }
 
@@ -201,27 +205,28 @@ public final class RetainedStore {
 
     /** Replays a stored change; false for a tombstone on a standalone node. */
     public boolean restore(RetainedRecord record, Message message) {
-        boolean vacant = record.isVacant();
+        boolean tombstone = record.isTombstone();
         replay(
                 new Change(
                         message.topic(),
-                        vacant ? null : message,
+                        tombstone ? null : message,
                         versions == null ? null : stamp(record)));
-        return versions != null || !vacant;
+        return versions != null || !tombstone;
     }
 
     private Stamp stamp(RetainedRecord record) {
         String topic = record.content().publish().topic().toString();
-        Mark mark = record.mark();
-        if (mark == null) {
-            return new Stamp(topic, versions().ofOld(record.content().arrived()), State.HELD, 0);
+        TopicVersion stored = record.version();
+        if (stored == null) {
+            return new Stamp(
+                    topic, versions().ofStandalone(record.content().arrived()), State.PRESENT, 0);
         }
-        State none = mark.missing() ? State.MISSING : State.REMOVED;
+        State none = stored.missing() ? State.MISSING : State.REMOVED;
         return new Stamp(
                 topic,
-                new Version(mark.time(), mark.node()),
-                record.isVacant() ? none : State.HELD,
-                mark.since());
+                new Version(stored.time(), stored.node()),
+                record.isTombstone() ? none : State.PRESENT,
+                stored.since());
     }
 
     private boolean hasRoomFor(Message message) {
@@ -236,19 +241,19 @@ public final class RetainedStore {
     }
 
     /** Removes expired messages, examining at most {@code maxSteps} entries. */
-    synchronized void purge(int maxSteps, long now, @Nullable Archive archive) {
+    synchronized void purge(int maxSteps, long now, @Nullable MessageStore messageStore) {
         messages.purge(
                 maxSteps,
                 message -> {
                     if (message.isExpired(now) && message.equals(messages.get(message.topic()))) {
-                        execute(expiry(message.topic()), archive);
+                        execute(expiry(message.topic()), messageStore);
                     }
                     return false;
                 });
         if (versions != null) {
-            forgetOld(archive);
+            evictTombstones(messageStore);
         }
-        flush(archive);
+        flush(messageStore);
     }
 
     /** Each node expires by itself, and keeps a tombstone against older versions. */

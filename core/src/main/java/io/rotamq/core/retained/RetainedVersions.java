@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedVersions {
     /** The maximum number of tombstones. */
-    static final int REMEMBERED = 100_000;
+    static final int MAXIMUM_TOMBSTONES = 100_000;
 
     /** The lifetime of a tombstone, in milliseconds. */
-    static final long REMEMBERED_FOR = 24 * 3_600_000L;
+    static final long TOMBSTONE_LIFETIME = 24 * 3_600_000L;
 
     private final String self;
     private final Clock clock;
     private final NavigableMap<String, Stamp> stamps = new ConcurrentSkipListMap<>();
-    private final NavigableSet<Stamp> vacant =
+    private final NavigableSet<Stamp> tombstones =
             new TreeSet<>(Comparator.comparingLong(Stamp::since).thenComparing(Stamp::topic));
 
     /** The highest timestamp of any version created or seen here. */
@@ -40,7 +40,7 @@ public final class RetainedVersions {
 
     /** Whether a topic has a message. */
     enum State {
-        HELD,
+        PRESENT,
         /** The message was removed, or has expired. */
         REMOVED,
         /** It has a message that this node had no room for. */
@@ -65,7 +65,7 @@ public final class RetainedVersions {
     }
 
     /** The version of a message that was stored while the node was standalone. */
-    Version ofOld(long arrived) {
+    Version ofStandalone(long arrived) {
         return new Version(Math.max(0, arrived), self);
     }
 
@@ -76,20 +76,20 @@ public final class RetainedVersions {
     /**
      * Whether a change is newer than the known version.
      *
-     * @param fills whether it carries a message; then an equal version replaces a missing one
+     * @param hasMessage whether it carries a message; then an equal version replaces a missing one
      */
-    boolean isNewer(String topic, Version version, boolean fills) {
+    boolean isNewer(String topic, Version version, boolean hasMessage) {
         Stamp known = stamps.get(topic);
         if (known == null) {
             return true;
         }
         int order = version.compareTo(known.version());
-        return order > 0 || (order == 0 && fills && known.state() == State.MISSING);
+        return order > 0 || (order == 0 && hasMessage && known.state() == State.MISSING);
     }
 
     /** Creates the entry for a topic's new state. */
     Stamp stamp(String topic, Version version, State state) {
-        return new Stamp(topic, version, state, state == State.HELD ? 0 : clock.wallMillis());
+        return new Stamp(topic, version, state, state == State.PRESENT ? 0 : clock.wallMillis());
     }
 
     /** Sets a topic's entry; null removes it. */
@@ -99,18 +99,18 @@ public final class RetainedVersions {
         }
         Stamp before = stamp == null ? stamps.remove(topic) : stamps.put(topic, stamp);
         if (before != null) {
-            vacant.remove(before);
+            tombstones.remove(before);
         }
-        if (stamp != null && stamp.state() != State.HELD) {
-            vacant.add(stamp);
+        if (stamp != null && stamp.state() != State.PRESENT) {
+            tombstones.add(stamp);
         }
     }
 
     /** The expired tombstones, and the oldest beyond the limit. */
-    List<Stamp> evictable(int remembered) {
+    List<Stamp> evictable(int limit) {
         List<Stamp> evictable = new ArrayList<>();
-        for (Stamp oldest : vacant) {
-            if (vacant.size() - evictable.size() <= remembered && isEarly(oldest)) {
+        for (Stamp oldest : tombstones) {
+            if (tombstones.size() - evictable.size() <= limit && isEarly(oldest)) {
                 break;
             }
             evictable.add(oldest);
@@ -119,13 +119,13 @@ public final class RetainedVersions {
     }
 
     /** Whether the tombstone's lifetime has not yet passed. */
-    boolean isEarly(Stamp forgotten) {
-        return forgotten.since() >= clock.wallMillis() - REMEMBERED_FOR;
+    boolean isEarly(Stamp tombstone) {
+        return tombstone.since() >= clock.wallMillis() - TOMBSTONE_LIFETIME;
     }
 
     /** The number of tombstones. */
-    int vacant() {
-        return vacant.size();
+    int tombstones() {
+        return tombstones.size();
     }
 
     List<Known> known(String after, int bytes) {

@@ -36,7 +36,7 @@ public final class RetainedWriter {
             Version version = store.nextVersion();
             apply(message, version);
             replication.broadcast(Frame.Retained.of(message, version, loop.now()));
-        } else if (!store.put(message, internal ? null : loop.storage().archive())) {
+        } else if (!store.put(message, internal ? null : loop.storage().messageStore())) {
             dropped(message);
         }
     }
@@ -48,7 +48,8 @@ public final class RetainedWriter {
     }
 
     private boolean apply(Message message, Version version) {
-        RetainedStore.Outcome outcome = store.apply(message, version, loop.storage().archive());
+        RetainedStore.Outcome outcome =
+                store.apply(message, version, loop.storage().messageStore());
         if (outcome == RetainedStore.Outcome.FULL) {
             dropped(message);
         }
@@ -63,7 +64,7 @@ public final class RetainedWriter {
     /** Removes a bounded number of expired messages; one shard calls it every second. */
     public void purge(long now) {
         int steps = Math.max(PURGE_STEPS, store.size() / PURGE_SECONDS);
-        store.purge(steps, now, loop.storage().archive());
-        loop.meter().add(Counter.CLUSTER_REMOVALS_FORGOTTEN, store.forgotten());
+        store.purge(steps, now, loop.storage().messageStore());
+        loop.meter().add(Counter.CLUSTER_REMOVALS_FORGOTTEN, store.evictedEarly());
     }
 }

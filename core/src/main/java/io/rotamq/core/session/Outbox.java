@@ -6,13 +6,14 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.retry.FailureCounts;
-import io.rotamq.core.session.Change.Fate;
-import io.rotamq.core.session.Outbound.Stage;
-import io.rotamq.core.session.SendQueue.Waiting;
+import io.rotamq.core.session.InflightDelivery.Stage;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.session.SessionChange.Disposition;
+import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
+import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -37,53 +38,53 @@ final class Outbox {
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
-    private final Credit credit;
-    private final Inflight inflight;
-    private final Wire wire;
-    private final Deque<Outbound> resends = new ArrayDeque<>(0);
-    private final Replays replays;
+    private final SendQuota quota;
+    private final InflightTable inflight;
+    private final DeliverySender sender;
+    private final Deque<InflightDelivery> resends = new ArrayDeque<>(0);
+    private final RetainedReplayQueue replays;
     private final SendQueue queue;
-    private final Leftovers leftovers;
+    private final UnfinishedDeliveries unfinished;
     private final QueueLimits limits;
-    private final FailedDeliveries failures;
+    private final DeliveryFailureDetector failures;
 
     /** Whether the shard calls {@link #purge} periodically. */
-    private boolean polled;
+    private boolean purgeScheduled;
 
     /** The fences of closed connections whose claimed messages have not all arrived. */
-    private final List<Fence> fences = new ArrayList<>(0);
+    private final List<DispatchFence> fences = new ArrayList<>(0);
 
     Outbox(Session session, SessionPort port, SessionState state, FailureCounts counts) {
         this.state = state;
         this.session = session;
         this.port = port;
-        this.credit = new Credit(session);
+        this.quota = new SendQuota(session);
         this.inflight = state.inflight;
         this.queue = state.queue;
-        this.wire = new Wire(session, port, state, credit);
-        this.replays = new Replays(state, port, credit, wire);
-        this.leftovers = new Leftovers(session, port, state);
-        this.limits = new QueueLimits(session, port, state, wire);
-        this.failures = new FailedDeliveries(session, port, inflight, counts);
+        this.sender = new DeliverySender(session, port, state, quota);
+        this.replays = new RetainedReplayQueue(state, port, quota, sender);
+        this.unfinished = new UnfinishedDeliveries(session, port, state);
+        this.limits = new QueueLimits(session, port, state, sender);
+        this.failures = new DeliveryFailureDetector(session, port, inflight, counts);
     }
 
     SourceDeliveries sourceDeliveries() {
-        return new SourceDeliveries(session, port, this, wire);
+        return new SourceDeliveries(session, port, this, sender);
     }
 
     Window window() {
-        return credit.window();
+        return quota.window();
     }
 
-    void attach(Connection to, int allowed) {
-        wire.attach(to);
-        credit.begin(allowed);
+    void attach(Connection to, int receiveMaximum) {
+        sender.attach(to);
+        quota.begin(receiveMaximum);
         prepareResends(to);
-        pump();
-        credit.open();
-        wire.opened(to);
+        sendQueued();
+        quota.open();
+        sender.windowOpened(to);
         if (inflight.size() > 0) {
-            poll();
+            schedulePurge();
         }
     }
 
@@ -93,20 +94,20 @@ final class Outbox {
      * @param groups those that must get their messages back before they dispatch to a successor
      */
     void suspend(List<Group> groups) {
-        if (wire.connection() == null) {
+        if (sender.connection() == null) {
             return;
         }
-        wire.detach();
+        sender.detach();
         resends.clear();
         int used = 0;
-        for (Outbound o = inflight.first(); o != null; o = o.next) {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             used += o.credited ? 1 : 0;
         }
-        int underWay = credit.suspend(used);
-        if (underWay > 0 && !groups.isEmpty()) {
-            fences.add(new Fence(port, groups, window().epoch(), underWay));
+        int inTransit = quota.suspend(used);
+        if (inTransit > 0 && !groups.isEmpty()) {
+            fences.add(new DispatchFence(port, groups, window().epoch(), inTransit));
         }
-        failures.connectionEnded(leftovers);
+        failures.connectionEnded(unfinished);
         SourceDeliveries.connectionEnded(state);
     }
 
@@ -114,15 +115,15 @@ final class Outbox {
      * Pauses the groups if there is anything to return. Lift the fence after returning the messages
      * and updating the rotation.
      */
-    Fence announce(List<Group> groups) {
+    DispatchFence fence(List<Group> groups) {
         boolean nothing = inflight.size() == 0 && queue.isEmpty();
-        return new Fence(port, nothing ? List.of() : groups, Fence.NO_EPOCH, 0);
+        return new DispatchFence(port, nothing ? List.of() : groups, DispatchFence.NO_EPOCH, 0);
     }
 
     /** A message claimed under that epoch has arrived and was handled. */
-    private void arrived(long epoch) {
+    private void claimArrived(long epoch) {
         if (!fences.isEmpty()) {
-            fences.removeIf(fence -> fence.arrived(epoch));
+            fences.removeIf(fence -> fence.claimArrived(epoch));
         }
     }
 
@@ -130,47 +131,47 @@ final class Outbox {
      * Marks the window offline, so that groups choose other members. Call after returning messages.
      */
     void close() {
-        credit.close();
+        quota.close();
     }
 
     /** Sends, queues or drops a message for the session's plain subscriptions. */
-    void plain(Message message, Grant grant) {
+    void deliverPlain(Message message, Grant grant) {
         if (state.isTraced(message)) {
             state.trace(message, grant, null).matched();
         }
-        Connection to = wire.connection();
+        Connection to = sender.connection();
         if (grant.qosOf(message) == 0) {
-            plainAtMostOnce(to, message, grant);
-        } else if (to != null && !isWaiting() && window().claim() >= 0) {
-            wire.send(to, owed(message, grant), false);
-            pump();
+            deliverPlainQos0(to, message, grant);
+        } else if (to != null && !hasQueued() && window().claim() >= 0) {
+            sender.send(to, plainDelivery(message, grant), false);
+            sendQueued();
         } else if (to != null || session.isPersistent() || session.expiryInterval() > 0) {
-            await(owed(message, grant));
+            enqueue(plainDelivery(message, grant));
         } else {
-            wire.drop(DropReason.OFFLINE, null, message);
+            sender.drop(DropReason.OFFLINE, null, message);
         }
     }
 
-    private static Waiting owed(Message message, Grant grant) {
-        return new Waiting(message, grant, null, null, null);
+    private static QueuedDelivery plainDelivery(Message message, Grant grant) {
+        return new QueuedDelivery(message, grant, null, null, null);
     }
 
-    private void await(Waiting waiting) {
-        limits.add(waiting);
-        watch();
+    private void enqueue(QueuedDelivery delivery) {
+        limits.add(delivery);
+        schedulePurgeIfNeeded();
     }
 
     QueueLimits limits() {
         return limits;
     }
 
-    private void plainAtMostOnce(@Nullable Connection to, Message message, Grant grant) {
+    private void deliverPlainQos0(@Nullable Connection to, Message message, Grant grant) {
         if (to == null) {
-            wire.drop(DropReason.OFFLINE, null, message);
+            sender.drop(DropReason.OFFLINE, null, message);
         } else if (!to.isWritable() && !to.absorbsBurst()) {
-            wire.drop(DropReason.SLOW_READER, null, message);
+            sender.drop(DropReason.SLOW_READER, null, message);
         } else {
-            wire.send(to, owed(message, grant), false);
+            sender.send(to, plainDelivery(message, grant), false);
         }
     }
 
@@ -178,91 +179,95 @@ final class Outbox {
      * Handles a message that a group dispatched to this member; its grant may have been replaced
      * since.
      */
-    void shared(Member member, long epoch, Waiting next) {
+    void deliverShared(Member member, long epoch, QueuedDelivery next) {
         receive(next, member, epoch);
         if (next.qos() > 0) {
-            arrived(epoch);
+            claimArrived(epoch);
         }
     }
 
     /**
-     * The fast path of {@link #shared}, which allocates no queue entry; false if it does not apply.
+     * The fast path of {@link #deliverShared}, which allocates no queue entry; false if it does not
+     * apply.
      */
-    boolean trySend(Member member, Grant grant, Message message, long epoch, @Nullable Hold hold) {
+    boolean trySend(
+            Member member, Grant grant, Message message, long epoch, @Nullable KeyLock keyLock) {
         boolean current =
                 epoch == window().epoch() && !member.hasLeft() && !failures.wasWithdrawn(epoch);
         if (current
-                && !isWaiting()
+                && !hasQueued()
                 && replays.isEmpty()
-                && wire.trySend(member, grant, message, hold)) {
-            poll();
+                && sender.trySend(member, grant, message, keyLock)) {
+            schedulePurge();
             return true;
         }
         return false;
     }
 
-    private void receive(Waiting next, Member member, long epoch) {
-        Connection to = wire.connection();
-        boolean counted = next.qos() > 0;
-        if (member.hasLeft() || (failures.wasWithdrawn(epoch) && member.group().hasSuccession())) {
-            leftovers.giveBack(member, next);
-            if (counted) {
-                regain(epoch);
+    private void receive(QueuedDelivery next, Member member, long epoch) {
+        Connection to = sender.connection();
+        boolean usesCredit = next.qos() > 0;
+        if (member.hasLeft()
+                || (failures.wasWithdrawn(epoch) && member.group().ordersAcrossMembers())) {
+            unfinished.returnToGroup(member, next);
+            if (usesCredit) {
+                regainCredit(epoch);
             }
         } else if (to != null && epoch == window().epoch()) {
             sendShared(to, next);
-        } else if (counted && (to != null ? member.mayBeKeptFor() : member.keepsTurn())) {
+        } else if (usesCredit
+                && (to != null ? member.groupQueuesOffline() : member.queuesWhileOffline())) {
             // The client is offline or has just reconnected, possibly with a session expiry of 0.
-            await(next);
-            pump();
+            enqueue(next);
+            sendQueued();
         } else {
-            leftovers.giveBack(member, next);
+            unfinished.returnToGroup(member, next);
         }
     }
 
-    private void sendShared(Connection to, Waiting next) {
+    private void sendShared(Connection to, QueuedDelivery next) {
         Member member = Objects.requireNonNull(next.member());
         // QoS 0 is sent even if the socket has filled meanwhile: that keeps the order of dispatch,
         // and the mailbox bounds the number of such messages.
-        boolean keeps = member.mayBeKeptFor() || queue.hasShares();
-        if (next.qos() > 0 && keeps && isWaiting()) {
+        boolean mayQueue = member.groupQueuesOffline() || queue.hasShared();
+        if (next.qos() > 0 && mayQueue && hasQueued()) {
             // It queues behind this member's earlier messages, and its credit sends the first of
             // them.
-            await(next);
-            credit();
+            enqueue(next);
+            quota();
         } else {
             sendFirst(to, next);
-            pump();
+            sendQueued();
         }
     }
 
     void unclaim(long epoch) {
-        regain(epoch);
-        arrived(epoch);
+        regainCredit(epoch);
+        claimArrived(epoch);
     }
 
-    private void regain(long epoch) {
-        if (wire.connection() != null && epoch == window().epoch()) {
-            credit();
+    private void regainCredit(long epoch) {
+        if (sender.connection() != null && epoch == window().epoch()) {
+            quota();
         }
     }
 
-    void taken(Offer offer) {
-        Outbound outbound = inflight.get(offer.packetId());
-        if (outbound != null && outbound.offer == offer) {
-            removeTaken(outbound);
+    void offerTaken(RedeliveryOffer offer) {
+        InflightDelivery delivery = inflight.get(offer.packetId());
+        if (delivery != null && delivery.offer == offer) {
+            removeTaken(delivery);
         }
     }
 
-    private void removeTaken(Outbound outbound) {
-        state.execute(new Change.Finished(outbound, Fate.TAKEN));
-        if (outbound.member != null) {
-            outbound.member.tally().countRedispatched();
+    private void removeTaken(InflightDelivery delivery) {
+        state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
+        if (delivery.member != null) {
+            delivery.member.tally().countRedispatched();
         }
     }
 
     void puback(int packetId, ReasonCode reasonCode) {
-        Change.Finished finished = Handlers.puback(state, packetId);
+        SessionChange.Finished finished = SessionCommands.puback(state, packetId);
         if (finished == null) {
             unmatched("PUBACK", packetId);
         } else {
@@ -271,16 +276,16 @@ final class Outbox {
     }
 
     void pubrec(int packetId, ReasonCode reasonCode) {
-        Connection to = wire.connection();
+        Connection to = sender.connection();
         if (to == null) {
             return;
         }
-        switch (Handlers.pubrec(state, packetId, reasonCode)) {
-            case Change.Received received -> {
+        switch (SessionCommands.pubrec(state, packetId, reasonCode)) {
+            case SessionChange.PubrecReceived received -> {
                 state.execute(received);
-                wire.release(to, received.outbound());
+                sender.sendPubrel(to, received.delivery());
             }
-            case Change.Finished refused -> finish(refused, reasonCode);
+            case SessionChange.Finished refused -> finish(refused, reasonCode);
             case null, default -> {
                 port.meter().count(Counter.LATE_ACKS);
                 // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
@@ -296,7 +301,7 @@ final class Outbox {
     }
 
     void pubcomp(int packetId) {
-        Change.Finished finished = Handlers.pubcomp(state, packetId);
+        SessionChange.Finished finished = SessionCommands.pubcomp(state, packetId);
         if (finished == null) {
             unmatched("PUBCOMP", packetId);
         } else {
@@ -309,8 +314,8 @@ final class Outbox {
      * which would then never complete.
      */
     private void unmatched(String packet, int packetId) {
-        Outbound outbound = inflight.get(packetId);
-        if (outbound == null) {
+        InflightDelivery delivery = inflight.get(packetId);
+        if (delivery == null) {
             port.meter().count(Counter.LATE_ACKS);
             return;
         }
@@ -318,39 +323,39 @@ final class Outbox {
         port.disconnect(
                 session,
                 ReasonCode.PROTOCOL_ERROR,
-                "unexpected " + packet + " for the QoS " + outbound.qos + " delivery " + packetId);
+                "unexpected " + packet + " for the QoS " + delivery.qos + " delivery " + packetId);
     }
 
-    private void finish(Change.Finished finished, ReasonCode reasonCode) {
+    private void finish(SessionChange.Finished finished, ReasonCode reasonCode) {
         state.execute(finished);
-        Outbound outbound = finished.outbound();
-        wire.acknowledged(outbound, reasonCode);
-        if (outbound.listener == null) {
-            wire.countAck(outbound, reasonCode);
+        InflightDelivery delivery = finished.delivery();
+        sender.acknowledged(delivery, reasonCode);
+        if (delivery.listener == null) {
+            sender.countAck(delivery, reasonCode);
         } else {
-            outbound.listener.settled(
+            delivery.listener.settled(
                     reasonCode.isError()
                             ? DeliveryListener.Outcome.REJECTED
                             : DeliveryListener.Outcome.ACKNOWLEDGED);
         }
-        if (wire.isWronglyBlocked()) {
+        if (sender.isWronglyBlocked()) {
             session.writable();
         }
-        if (outbound.credited) {
-            credit();
+        if (delivery.credited) {
+            quota();
         }
-        wire.over(outbound.hold);
+        sender.end(delivery.keyLock);
     }
 
     void writable() {
-        wire.unblock();
-        pump();
+        sender.unblock();
+        sendQueued();
     }
 
     /** Starts sending retained messages to a new subscription. */
     void replay(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
         replays.add(filter, retained, grant);
-        pump();
+        sendQueued();
         replays.record();
     }
 
@@ -361,38 +366,38 @@ final class Outbox {
 
     /** After the connection broke: what other members of its groups may deliver. */
     void offerToGroups() {
-        leftovers.offerToGroups();
+        unfinished.offerToGroups();
     }
 
     /** A member's client is away, and its group does not keep anything for it any more. */
     void reconsider(Member member) {
-        leftovers.reconsider(member);
+        unfinished.returnOffline(member);
     }
 
     /** The member unsubscribed. */
     void leave(Member member) {
-        leftovers.leave(member);
+        unfinished.returnUnsubscribed(member);
     }
 
     /** The session is over. */
     void end() {
-        leftovers.end();
+        unfinished.end();
         replays.clear();
     }
 
-    private boolean isWaiting() {
+    private boolean hasQueued() {
         return !resends.isEmpty() || !queue.isEmpty();
     }
 
-    private void credit() {
-        if (wire.connection() == null) {
+    private void quota() {
+        if (sender.connection() == null) {
             return;
         }
-        if (isWaiting() || !replays.isEmpty()) {
-            credit.addSpare();
-            pump();
+        if (hasQueued() || !replays.isEmpty()) {
+            quota.addSpare();
+            sendQueued();
         } else {
-            credit.release();
+            quota.release();
         }
     }
 
@@ -400,22 +405,22 @@ final class Outbox {
      * Sends queued messages as far as credit and the socket allow, and returns spare credit to the
      * window.
      */
-    private void pump() {
-        Connection to = wire.connection();
+    private void sendQueued() {
+        Connection to = sender.connection();
         if (to == null) {
             return;
         }
-        while (!resends.isEmpty() && credit.take()) {
-            wire.resend(to, resends.remove());
+        while (!resends.isEmpty() && quota.take()) {
+            sender.resend(to, resends.remove());
         }
-        while (resends.isEmpty() && hasNext() && credit.take()) {
+        while (resends.isEmpty() && hasNext() && quota.take()) {
             sendFirst(to, queue.first());
         }
         boolean replaying = true;
-        while (replaying && !isWaiting() && !replays.isEmpty()) {
+        while (replaying && !hasQueued() && !replays.isEmpty()) {
             replaying = replays.sendNext(to);
         }
-        credit.releaseSpare();
+        quota.releaseSpare();
     }
 
     private boolean hasNext() {
@@ -430,29 +435,29 @@ final class Outbox {
     boolean purge(long now) {
         boolean awaitsAck = failures.checkAckTimeout(now);
         boolean trimLater = inflight.trim();
-        polled = limits.purge(now) || awaitsAck || trimLater;
-        return polled;
+        purgeScheduled = limits.purge(now) || awaitsAck || trimLater;
+        return purgeScheduled;
     }
 
     /** Starts the periodic purge if a queued message can expire. */
-    void watch() {
-        if (queue.asksForPurges()) {
-            poll();
+    void schedulePurgeIfNeeded() {
+        if (queue.startsNeedingPurges()) {
+            schedulePurge();
         }
     }
 
-    private void poll() {
-        if (!polled) {
-            polled = true;
-            port.purges(session);
+    private void schedulePurge() {
+        if (!purgeScheduled) {
+            purgeScheduled = true;
+            port.schedulePurges(session);
         }
     }
 
-    private void sendFirst(Connection to, Waiting next) {
+    private void sendFirst(Connection to, QueuedDelivery next) {
         if (next.member() != null) {
-            poll();
+            schedulePurge();
         }
-        wire.send(to, next, false);
+        sender.send(to, next, false);
     }
 
     /**
@@ -460,8 +465,8 @@ final class Outbox {
      * removed instead, and open offers are cancelled.
      */
     void pack(SnapshotBuilder builder) {
-        for (Outbound o = inflight.first(); o != null; o = o.next) {
-            Offer offer = o.offer;
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            RedeliveryOffer offer = o.offer;
             o.offer = null;
             if (offer == null || offer.reclaim()) {
                 SessionTransfer.addInFlight(builder, o);
@@ -469,38 +474,38 @@ final class Outbox {
                 removeTaken(o);
             }
             if (offer != null && o.member != null) {
-                port.wantsWork(o.member.group());
+                port.requestDispatch(o.member.group());
             }
         }
         queue.forEach(each -> SessionTransfer.addQueued(builder, each));
-        leftovers.packed();
+        unfinished.snapshotted();
     }
 
     /** What becomes of deliveries that the session does not finish here. */
-    Leftovers leftovers() {
-        return leftovers;
+    UnfinishedDeliveries unfinished() {
+        return unfinished;
     }
 
     /** What puts deliveries here that were stored or packed. */
-    Restoration restoration() {
-        return new Restoration(port, state, replays);
+    SessionRestorer restorer() {
+        return new SessionRestorer(port, state, replays);
     }
 
     /** Sends the deliveries that were waiting for a commit. */
-    void proceed() {
-        wire.proceed();
+    void sendCommitted() {
+        sender.sendCommitted();
     }
 
     private void prepareResends(Connection to) {
-        for (Outbound o = inflight.first(); o != null; o = o.next) {
-            Offer offer = o.offer;
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            RedeliveryOffer offer = o.offer;
             o.offer = null;
             if (offer != null && !offer.reclaim()) {
                 removeTaken(o);
             } else if (o.stage == Stage.RELEASED) {
                 // PUBREL needs no credit, but takes one if it can. Otherwise a client that never
                 // sends PUBCOMP would occupy more packet identifiers with each connection.
-                o.credited = credit.takeSpare();
+                o.credited = quota.takeSpare();
                 to.send(new Pubrel(o.packetId, ReasonCode.SUCCESS, Details.NONE));
             } else {
                 if (offer != null) {

@@ -2,8 +2,8 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.session.Change.Fate;
-import io.rotamq.core.session.SendQueue.Waiting;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.session.SessionChange.Disposition;
 import java.util.List;
 
 /**
@@ -15,14 +15,14 @@ final class QueueLimits {
     private final SessionPort port;
     private final SessionState state;
     private final SendQueue queue;
-    private final Wire wire;
+    private final DeliverySender sender;
 
-    QueueLimits(Session session, SessionPort port, SessionState state, Wire wire) {
+    QueueLimits(Session session, SessionPort port, SessionState state, DeliverySender sender) {
         this.session = session;
         this.port = port;
         this.state = state;
         this.queue = state.queue;
-        this.wire = wire;
+        this.sender = sender;
     }
 
     /** Whether a publish must be refused because the session could not queue it; any thread. */
@@ -38,41 +38,41 @@ final class QueueLimits {
     }
 
     /** Queues a delivery, then drops messages if the queue exceeds its limits. */
-    void add(Waiting waiting) {
+    void add(QueuedDelivery delivery) {
         if (port.memory().isCritical()) {
             // Local publishers were refused long before; this bounds what other nodes forward.
-            wire.drop(DropReason.MEMORY, waiting.member(), waiting.message());
-            wire.over(waiting);
+            sender.drop(DropReason.MEMORY, delivery.member(), delivery.message());
+            sender.end(delivery);
             return;
         }
-        state.execute(Handlers.queue(state, waiting));
-        if (state.isTraced(waiting.message())) {
-            state.trace(waiting.message(), waiting.grant(), waiting.member())
+        state.execute(SessionCommands.queue(state, delivery));
+        if (state.isTraced(delivery.message())) {
+            state.trace(delivery.message(), delivery.grant(), delivery.member())
                     .queued(session.isOnline());
         }
         drop(queue.overflow(), DropReason.QUEUE_FULL);
         port.memory().queued();
     }
 
-    long held() {
+    long heldBytes() {
         return queue.bytes() + (long) SendQueue.ENTRY * queue.size() + state.inflight.bytes();
     }
 
     /** Evicts the oldest down to {@code share} bytes, if the policy allows. The newest stays. */
     void trim(long share) {
-        while (held() > share && queue.size() > 1 && isEvictable(queue.first())) {
+        while (heldBytes() > share && queue.size() > 1 && isEvictable(queue.first())) {
             drop(List.of(queue.first()), DropReason.MEMORY);
         }
     }
 
-    private boolean isEvictable(Waiting oldest) {
+    private boolean isEvictable(QueuedDelivery oldest) {
         long remaining = queue.bytes() - oldest.message().size();
         return remaining >= port.memory().guaranteed(session.isOnline())
                 && (oldest.member() != null || port.settings().sessions().dropOldest());
     }
 
     void dropTooOld() {
-        if (queue.hasAgeBound() && !queue.isEmpty()) {
+        if (queue.hasAgeLimit() && !queue.isEmpty()) {
             drop(queue.tooOld(port.now()), DropReason.QUEUED_TOO_LONG);
         }
     }
@@ -81,17 +81,17 @@ final class QueueLimits {
     boolean purge(long now) {
         drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
         drop(queue.expired(now), DropReason.EXPIRED);
-        return queue.staysWatched();
+        return queue.needsMorePurges();
     }
 
-    private void drop(List<Waiting> deliveries, DropReason reason) {
+    private void drop(List<QueuedDelivery> deliveries, DropReason reason) {
         if (deliveries.isEmpty()) {
             return;
         }
-        state.execute(new Change.Dequeued(deliveries, Fate.OVER));
-        for (Waiting each : deliveries) {
-            wire.drop(reason, each.member(), each.message());
-            wire.over(each.hold());
+        state.execute(new SessionChange.Dequeued(deliveries, Disposition.DONE));
+        for (QueuedDelivery each : deliveries) {
+            sender.drop(reason, each.member(), each.message());
+            sender.end(each.keyLock());
         }
     }
 }

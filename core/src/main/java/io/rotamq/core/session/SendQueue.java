@@ -1,9 +1,9 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -27,23 +27,23 @@ final class SendQueue {
     /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
     static final int ENTRY = 40;
 
-    private final Deque<Waiting> queue = new ArrayDeque<>(0);
-    private final CoreSettings.Sessions bounds;
+    private final Deque<QueuedDelivery> queue = new ArrayDeque<>(0);
+    private final CoreSettings.Sessions limits;
     private final MemoryBudget memory;
 
     /** Read by other shards when memory is short. */
     private final AtomicLong bytes = new AtomicLong();
 
     /** The number of queued messages that came from groups. */
-    private int shares;
+    private int sharedCount;
 
     /** The number of queued messages with a Message Expiry Interval. */
-    private int expiring;
+    private int expiringCount;
 
-    private boolean isWatched;
+    private boolean purgeScheduled;
 
-    SendQueue(CoreSettings.Sessions bounds, MemoryBudget memory) {
-        this.bounds = bounds;
+    SendQueue(CoreSettings.Sessions limits, MemoryBudget memory) {
+        this.limits = limits;
         this.memory = memory;
     }
 
@@ -51,23 +51,23 @@ final class SendQueue {
      * A delivery that has not been sent yet.
      *
      * @param member the member that the group chose; null for a plain subscription
-     * @param hold the lock on its routing key; null if there is none
-     * @param keep its reference to the stored message; null if the delivery is not stored
+     * @param keyLock the lock on its routing key; null if there is none
+     * @param ref its reference to the stored message; null if the delivery is not stored
      */
-    record Waiting(
+    record QueuedDelivery(
             Message message,
             Grant grant,
             @Nullable Member member,
-            @Nullable Hold hold,
-            @Nullable Keep keep) {
+            @Nullable KeyLock keyLock,
+            @Nullable MessageRef ref) {
         int qos() {
             return grant.qosOf(message);
         }
 
-        Waiting keptBy(@Nullable Keep other) {
-            return Objects.equals(keep, other)
+        QueuedDelivery withRef(@Nullable MessageRef other) {
+            return Objects.equals(ref, other)
                     ? this
-                    : new Waiting(message, grant, member, hold, other);
+                    : new QueuedDelivery(message, grant, member, keyLock, other);
         }
     }
 
@@ -76,8 +76,8 @@ final class SendQueue {
     }
 
     /** Whether any queued message came from a group. */
-    boolean hasShares() {
-        return shares > 0;
+    boolean hasShared() {
+        return sharedCount > 0;
     }
 
     long bytes() {
@@ -89,106 +89,106 @@ final class SendQueue {
     }
 
     /** The entries to drop, in queue order, if the latest addition exceeded a limit. */
-    List<Waiting> overflow() {
+    List<QueuedDelivery> overflow() {
         if (!exceeds(queue.size(), bytes())) {
             return List.of();
         }
-        boolean oldestGoes = bounds.dropOldest() && queue.getLast().member() == null;
-        Iterator<Waiting> next = oldestGoes ? queue.iterator() : queue.descendingIterator();
-        List<Waiting> going = new ArrayList<>(1);
+        boolean dropsOldest = limits.dropOldest() && queue.getLast().member() == null;
+        Iterator<QueuedDelivery> next = dropsOldest ? queue.iterator() : queue.descendingIterator();
+        List<QueuedDelivery> dropped = new ArrayList<>(1);
         for (long left = bytes();
-                exceeds(queue.size() - going.size(), left);
-                left -= going.getLast().message().size()) {
-            going.add(next.next());
+                exceeds(queue.size() - dropped.size(), left);
+                left -= dropped.getLast().message().size()) {
+            dropped.add(next.next());
         }
-        return oldestGoes ? going : going.reversed();
+        return dropsOldest ? dropped : dropped.reversed();
     }
 
     private boolean exceeds(int messages, long size) {
-        return messages > bounds.maximumQueued() || size > bounds.maximumQueuedBytes();
+        return messages > limits.maximumQueued() || size > limits.maximumQueuedBytes();
     }
 
     /** The entries at the head that exceed the age limit; broker downtime counts. */
-    List<Waiting> tooOld(long now) {
-        if (!hasAgeBound() || queue.isEmpty() || !isTooOld(queue.getFirst(), now)) {
+    List<QueuedDelivery> tooOld(long now) {
+        if (!hasAgeLimit() || queue.isEmpty() || !isTooOld(queue.getFirst(), now)) {
             return List.of();
         }
         return queue.stream().takeWhile(each -> isTooOld(each, now)).toList();
     }
 
-    private boolean isTooOld(Waiting waiting, long now) {
-        return waiting.message().age(now) > bounds.maximumQueuedAge();
+    private boolean isTooOld(QueuedDelivery delivery, long now) {
+        return delivery.message().age(now) > limits.maximumQueuedAge();
     }
 
     /** The expired entries, at any position. */
-    List<Waiting> expired(long now) {
-        return expiring == 0 ? List.of() : select(each -> each.message().isExpired(now));
+    List<QueuedDelivery> expired(long now) {
+        return expiringCount == 0 ? List.of() : select(each -> each.message().isExpired(now));
     }
 
     /** Call after a purge; true if later purges may be needed. */
-    boolean staysWatched() {
-        isWatched = mayBePurged();
-        return isWatched;
+    boolean needsMorePurges() {
+        purgeScheduled = mayBePurged();
+        return purgeScheduled;
     }
 
     /** True if periodic purges have become necessary and are not scheduled yet. */
-    boolean asksForPurges() {
-        boolean asks = !isWatched && mayBePurged();
-        isWatched |= asks;
+    boolean startsNeedingPurges() {
+        boolean asks = !purgeScheduled && mayBePurged();
+        purgeScheduled |= asks;
         return asks;
     }
 
     private boolean mayBePurged() {
-        return !queue.isEmpty() && (expiring > 0 || hasAgeBound());
+        return !queue.isEmpty() && (expiringCount > 0 || hasAgeLimit());
     }
 
     /** Whether an age limit is set; without one the clock need not be read. */
-    boolean hasAgeBound() {
-        return bounds.maximumQueuedAge() > 0;
+    boolean hasAgeLimit() {
+        return limits.maximumQueuedAge() > 0;
     }
 
     /** Appends without checking the limits. */
-    void add(Waiting waiting) {
-        memory.charge(ENTRY + (waiting.message().hold() ? waiting.message().size() : 0));
-        queue.add(waiting);
-        shares += waiting.member() == null ? 0 : 1;
-        expiring += waiting.message().expires() ? 1 : 0;
-        bytes.setOpaque(bytes() + waiting.message().size());
+    void add(QueuedDelivery delivery) {
+        memory.charge(ENTRY + (delivery.message().addHolder() ? delivery.message().size() : 0));
+        queue.add(delivery);
+        sharedCount += delivery.member() == null ? 0 : 1;
+        expiringCount += delivery.message().expires() ? 1 : 0;
+        bytes.setOpaque(bytes() + delivery.message().size());
     }
 
-    void forEach(Consumer<Waiting> sink) {
+    void forEach(Consumer<QueuedDelivery> sink) {
         queue.forEach(sink);
     }
 
-    Waiting first() {
+    QueuedDelivery first() {
         return queue.getFirst();
     }
 
-    boolean isFirst(Waiting waiting) {
-        return isSame(queue.peekFirst(), waiting);
+    boolean isFirst(QueuedDelivery delivery) {
+        return isSame(queue.peekFirst(), delivery);
     }
 
     @SuppressWarnings("ReferenceEquality") // a message may be queued twice with equal options
-    private static boolean isSame(@Nullable Waiting one, Waiting other) {
+    private static boolean isSame(@Nullable QueuedDelivery one, QueuedDelivery other) {
         return one == other;
     }
 
     /** The matching entries, in order. */
-    List<Waiting> select(Predicate<Waiting> which) {
+    List<QueuedDelivery> select(Predicate<QueuedDelivery> which) {
         return queue.isEmpty() ? List.of() : queue.stream().filter(which).toList();
     }
 
     void removeFirst() {
-        forget(queue.removeFirst());
+        release(queue.removeFirst());
     }
 
     /**
      * Removes the entries, which must be in queue order. Removal at either end does not scan the
      * queue.
      */
-    void remove(List<Waiting> leaving) {
-        leaving.forEach(this::forget);
-        Deque<Waiting> left = new ArrayDeque<>(leaving);
+    void remove(List<QueuedDelivery> removed) {
+        removed.forEach(this::release);
+        Deque<QueuedDelivery> left = new ArrayDeque<>(removed);
         while (!left.isEmpty() && isFirst(left.getFirst())) {
             queue.removeFirst();
             left.removeFirst();
@@ -202,10 +202,10 @@ final class SendQueue {
         }
     }
 
-    private void forget(Waiting waiting) {
-        shares -= waiting.member() == null ? 0 : 1;
-        expiring -= waiting.message().expires() ? 1 : 0;
-        bytes.setOpaque(bytes() - waiting.message().size());
-        memory.release(ENTRY + (waiting.message().letGo() ? waiting.message().size() : 0));
+    private void release(QueuedDelivery delivery) {
+        sharedCount -= delivery.member() == null ? 0 : 1;
+        expiringCount -= delivery.message().expires() ? 1 : 0;
+        bytes.setOpaque(bytes() - delivery.message().size());
+        memory.release(ENTRY + (delivery.message().removeHolder() ? delivery.message().size() : 0));
     }
 }

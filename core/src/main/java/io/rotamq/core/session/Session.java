@@ -1,18 +1,20 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.session.SendQueue.Waiting;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
@@ -43,11 +45,11 @@ public final class Session implements Recipient, LogSubject {
     private final String clientId;
     private final SessionPort port;
     private final Routes routes;
-    private final Footprint footprint;
+    private final SessionMemory memory;
     private final Outbox outbox;
     private final SessionState state;
-    private final SubscriptionBook subscriptions;
-    private final Memberships memberships;
+    private final SessionSubscriptions subscriptions;
+    private final GroupNotifier groups;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean online;
@@ -55,10 +57,10 @@ public final class Session implements Recipient, LogSubject {
     private volatile boolean persistent;
 
     /** Read by any thread that reports on groups. */
-    private volatile @Nullable Attachment attachment;
+    private volatile @Nullable ConnectionDetails connectionDetails;
 
     /** The connection, if its client limits the size of packets. */
-    private volatile @Nullable Connection limited;
+    private volatile @Nullable Connection sizeLimited;
 
     /** Whether its connection is being replaced by another. */
     private boolean suspended;
@@ -73,17 +75,17 @@ public final class Session implements Recipient, LogSubject {
             String clientId,
             SessionPort port,
             Routes routes,
-            PlainRoutes plain,
-            Footprint footprint) {
+            PlainSubscriptionIndex plain,
+            SessionMemory memory) {
         this.clientId = clientId;
         this.port = port;
         this.routes = routes;
-        this.footprint = footprint;
-        this.subscriptions = new SubscriptionBook(this, port, routes, plain, footprint);
+        this.memory = memory;
+        this.subscriptions = new SessionSubscriptions(this, port, routes, plain, memory);
         this.state = new SessionState(this, port, subscriptions);
 
         this.outbox = new Outbox(this, port, state, routes.failures());
-        this.memberships = new Memberships(this, subscriptions.values(), port, routes);
+        this.groups = new GroupNotifier(this, subscriptions.values(), port, routes);
     }
 
     @Override
@@ -107,8 +109,8 @@ public final class Session implements Recipient, LogSubject {
     }
 
     @Override
-    public @Nullable Attachment attachment() {
-        return attachment;
+    public @Nullable ConnectionDetails connectionDetails() {
+        return connectionDetails;
     }
 
     @Override
@@ -118,7 +120,7 @@ public final class Session implements Recipient, LogSubject {
 
     @Override
     public boolean fits(Message message, Grant grant) {
-        Connection connection = limited;
+        Connection connection = sizeLimited;
         return connection == null
                 || connection.fits(
                         message.publish(),
@@ -152,12 +154,12 @@ public final class Session implements Recipient, LogSubject {
         return outbox.sourceDeliveries();
     }
 
-    public Footprint footprint() {
-        return footprint;
+    public SessionMemory memory() {
+        return memory;
     }
 
     public boolean hasEnded() {
-        return state.diary.isClosed();
+        return state.writer.isClosed();
     }
 
     /** The Session Expiry Interval in seconds, or {@link #NEVER}. */
@@ -173,11 +175,11 @@ public final class Session implements Recipient, LogSubject {
     /** Whether it is stored, and so survives a restart. */
     @Override
     public boolean isDurable() {
-        return state.diary.isDurable();
+        return state.writer.isDurable();
     }
 
     /** Its id in the store, which is never reused; 0 unless it is durable. */
-    public long number() {
+    public long storeId() {
         return state.record().id();
     }
 
@@ -210,7 +212,7 @@ public final class Session implements Recipient, LogSubject {
 
     /** Message memory of its queued and in-flight deliveries. */
     public long heldBytes() {
-        return outbox.limits().held();
+        return outbox.limits().heldBytes();
     }
 
     /** Applies its overflow policy if it holds more than {@code share} bytes. */
@@ -224,26 +226,26 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /** The limits that a client set in its CONNECT. */
-    public record Allowance(int receiveMaximum, long maximumPacketSize) {}
+    public record ClientLimits(int receiveMaximum, long maximumPacketSize) {}
 
     /**
      * Attaches a connection after its CONNACK. Unacknowledged deliveries are resent first, then
      * queued messages are sent, and only then new ones [MQTT-4.4.0-1].
      */
-    public void attach(Connection connection, Allowance allowance) {
-        limited = allowance.maximumPacketSize() == UNLIMITED ? null : connection;
+    public void attach(Connection connection, ClientLimits limits) {
+        sizeLimited = limits.maximumPacketSize() == UNLIMITED ? null : connection;
         int inflight = port.settings().sessions().maximumInflight();
-        int window = Math.min(inflight, allowance.receiveMaximum());
-        attachment =
-                new Attachment(
-                        connection.info().remoteAddress(), window, allowance.maximumPacketSize());
+        int window = Math.min(inflight, limits.receiveMaximum());
+        connectionDetails =
+                new ConnectionDetails(
+                        connection.info().remoteAddress(), window, limits.maximumPacketSize());
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;
         suspended = false;
-        memberships.refresh();
-        memberships.ask();
-        memberships.tellRoom();
+        groups.refreshRotations();
+        groups.requestDispatch();
+        groups.sendDueCreditUpdate();
     }
 
     /**
@@ -263,9 +265,9 @@ public final class Session implements Recipient, LogSubject {
     public void suspend() {
         suspended |= online;
         online = false;
-        limited = null;
-        attachment = null;
-        outbox.suspend(memberships.successions());
+        sizeLimited = null;
+        connectionDetails = null;
+        outbox.suspend(groups.orderedGroups());
     }
 
     /**
@@ -274,19 +276,19 @@ public final class Session implements Recipient, LogSubject {
      */
     public void abandon() {
         suspended = false;
-        Fence fence = outbox.announce(memberships.successions());
+        DispatchFence fence = outbox.fence(groups.orderedGroups());
         outbox.offerToGroups();
         outbox.close();
-        memberships.refresh();
-        memberships.ask();
+        groups.refreshRotations();
+        groups.requestDispatch();
         fence.lift();
     }
 
     /**
      * After a group's policy has changed, returns what it no longer queues for this offline member.
      */
-    public void reconsider(Member member) {
-        if (!online && !suspended && !member.hasLeft() && !member.keepsTurn()) {
+    public void policyChanged(Member member) {
+        if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
             outbox.reconsider(member);
         }
     }
@@ -296,36 +298,39 @@ public final class Session implements Recipient, LogSubject {
      * dropped.
      */
     public void end() {
-        state.execute(new Change.Ended());
+        state.execute(new SessionChange.Ended());
         online = false;
         // Groups must not queue anything for it again, including the messages that it returns now.
         persistent = false;
-        attachment = null;
-        List<Group> successions = memberships.successions();
-        outbox.suspend(successions);
-        Fence fence = outbox.announce(successions);
+        connectionDetails = null;
+        List<Group> ordered = groups.orderedGroups();
+        outbox.suspend(ordered);
+        DispatchFence fence = outbox.fence(ordered);
         outbox.end();
         outbox.close();
-        withdraw();
+        releaseResources();
         fence.lift();
         port.meter().count(Counter.SESSIONS_ENDED);
     }
 
     /** Removes all subscriptions, and releases the session's memory. */
-    private void withdraw() {
+    private void releaseResources() {
         List.copyOf(subscriptions.values())
-                .forEach(each -> state.execute(new Change.Left(each.filter())));
+                .forEach(
+                        each ->
+                                state.execute(
+                                        new SessionChange.SubscriptionRemoved(each.filter())));
         if (isDurable()) {
-            port.durableEnds();
+            port.durableSessionEnded();
         }
-        footprint.end();
+        memory.end();
     }
 
     /** Delivers a message for its plain subscriptions, unless it is a duplicate. */
     void deliver(Message message, Grant grant) {
         if ((deduplicator == null || deduplicator.admitsDirect(message))
                 && (message.qos() < 2 || SessionTransfer.isFirstCopy(this, port, message))) {
-            outbox.plain(message, grant);
+            outbox.deliverPlain(message, grant);
         }
     }
 
@@ -338,10 +343,10 @@ public final class Session implements Recipient, LogSubject {
      * Sets whether groups may queue messages for it while it is offline; they may not during a
      * migration.
      */
-    void keepsTurn(boolean keeps) {
-        persistent = keeps;
-        memberships.refresh();
-        memberships.ask();
+    void queueWhileOffline(boolean allowed) {
+        persistent = allowed;
+        groups.refreshRotations();
+        groups.requestDispatch();
     }
 
     /** Delivers a message that a group dispatched to this member. */
@@ -350,10 +355,11 @@ public final class Session implements Recipient, LogSubject {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep) {
-        if (keep != null || !outbox.trySend(member, grant, message, epoch, hold)) {
-            outbox.shared(member, epoch, new Waiting(message, grant, member, hold, keep));
+            @Nullable KeyLock keyLock,
+            @Nullable MessageRef ref) {
+        if (ref != null || !outbox.trySend(member, grant, message, epoch, keyLock)) {
+            outbox.deliverShared(
+                    member, epoch, new QueuedDelivery(message, grant, member, keyLock, ref));
         }
     }
 
@@ -363,8 +369,8 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /** Another member has taken a delivery that this session offered. */
-    public void taken(Offer offer) {
-        outbox.taken(offer);
+    public void offerTaken(RedeliveryOffer offer) {
+        outbox.offerTaken(offer);
     }
 
     public void puback(int packetId, ReasonCode reasonCode) {
@@ -380,14 +386,14 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /** Sends the deliveries that were waiting for a commit. */
-    public void proceed() {
-        outbox.proceed();
+    public void sendCommitted() {
+        outbox.sendCommitted();
     }
 
     /** The socket has become writable again. */
     public void writable() {
         outbox.writable();
-        wantWork();
+        creditAvailable();
     }
 
     /** Sends retained messages to a new subscription, as fast as the client takes them. */
@@ -404,7 +410,7 @@ public final class Session implements Recipient, LogSubject {
      *
      * @param keys the routing keys that the session accepts as a member of a group
      */
-    public Subscribed subscribe(
+    public SubscribeResult subscribe(
             SubscriptionFilter filter,
             SubscribeRequest options,
             int qos,
@@ -418,10 +424,10 @@ public final class Session implements Recipient, LogSubject {
                         identifier,
                         routes.nextGeneration());
         if (!filter.isShared()) {
-            return state.execute(Handlers.subscribe(state, filter, grant, keys));
+            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
         }
         synchronized (routes.admission) {
-            return state.execute(Handlers.subscribe(state, filter, grant, keys));
+            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
         }
     }
 
@@ -432,25 +438,25 @@ public final class Session implements Recipient, LogSubject {
 
     /** Removes a session that has migrated to another node. */
     void leaveNode() {
-        state.execute(new Change.Ended());
+        state.execute(new SessionChange.Ended());
         outbox.end();
-        withdraw();
+        releaseResources();
         state.erase();
         port.meter().count(Counter.SESSIONS_MOVED);
     }
 
     /** The operations that rebuild this session from stored or migrated records. */
-    public Restoration restoration() {
-        return outbox.restoration();
+    public SessionRestorer restorer() {
+        return outbox.restorer();
     }
 
     /**
      * Treats a restored session as just disconnected, and pauses its groups. The returned action
      * offers its messages and resumes the groups; it must run on the session's shard.
      */
-    public Runnable lost() {
-        Fence fence = outbox.announce(memberships.successions());
-        outbox.watch();
+    public Runnable disconnectRestored() {
+        DispatchFence fence = outbox.fence(groups.orderedGroups());
+        outbox.schedulePurgeIfNeeded();
         return () -> {
             if (!hasEnded()) {
                 outbox.offerToGroups();
@@ -461,7 +467,7 @@ public final class Session implements Recipient, LogSubject {
 
     /** Removes a subscription; false if there was none [MQTT-3.10.4-1]. */
     public boolean unsubscribe(SubscriptionFilter filter) {
-        Decision<Subscription> decision = Handlers.unsubscribe(state, filter);
+        CommandResult<Subscription> decision = SessionCommands.unsubscribe(state, filter);
         if (decision == null) {
             return false;
         }
@@ -471,7 +477,8 @@ public final class Session implements Recipient, LogSubject {
             outbox.stopReplay(filter);
         } else {
             Group group = member.group();
-            Fence fence = outbox.announce(group.hasSuccession() ? List.of(group) : List.of());
+            DispatchFence fence =
+                    outbox.fence(group.ordersAcrossMembers() ? List.of(group) : List.of());
             state.execute(decision);
             outbox.leave(member);
             fence.lift();
@@ -489,22 +496,22 @@ public final class Session implements Recipient, LogSubject {
             Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         List<SubscriptionFilter> denied =
                 subscriptions().stream().map(Subscription::filter).filter(deniedFilter).toList();
-        Fence fence = outbox.announce(denied.isEmpty() ? List.of() : memberships.successions());
+        DispatchFence fence = outbox.fence(denied.isEmpty() ? List.of() : groups.orderedGroups());
         for (SubscriptionFilter filter : denied) {
-            state.execute(new Change.Left(filter));
+            state.execute(new SessionChange.SubscriptionRemoved(filter));
             outbox.stopReplay(filter);
         }
-        outbox.leftovers().revoke(deniedFilter, deniedTopic);
+        outbox.unfinished().revoke(deniedFilter, deniedTopic);
         fence.lift();
     }
 
     /** Tells the groups with a backlog that this session has credit again. */
-    void wantWork() {
-        memberships.wantWork();
+    void creditAvailable() {
+        groups.creditAvailable();
     }
 
     /** Other nodes were told that the session has no credit, and must be told when it has. */
-    public void oweRoom() {
-        memberships.oweRoom();
+    public void markCreditUpdateDue() {
+        groups.markCreditUpdateDue();
     }
 }

@@ -1,16 +1,16 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.share.Archive;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
@@ -25,7 +25,7 @@ public interface SessionPort {
     long now();
 
     /** The shard's message store; null if the node has no store. */
-    default @Nullable Archive archive() {
+    default @Nullable MessageStore messageStore() {
         return null;
     }
 
@@ -35,19 +35,19 @@ public interface SessionPort {
     }
 
     /** A session of the shard has become durable. */
-    default void durableBegins() {}
+    default void durableSessionStarted() {}
 
     /** A durable session has ended. */
-    default void durableEnds() {}
+    default void durableSessionEnded() {}
 
-    /** Asks for a call of {@link Session#proceed} once the message is committed. */
-    default void awaits(Session session, Stored stored) {}
+    /** Asks for a call of {@link Session#sendCommitted} once the message is committed. */
+    default void awaitCommit(Session session, StoredMessage stored) {}
 
     /** The session has credit again, after other nodes were told that it had none. */
-    default void hasRoom(Session session) {}
+    default void sendCreditUpdate(Session session) {}
 
     /** Asks for periodic calls of {@link Session#purge}, until it returns false. */
-    default void purges(Session session) {}
+    default void schedulePurges(Session session) {}
 
     /** Closes the session's connection, if it has one; an MQTT 5 client is told why. */
     default void disconnect(Session session, ReasonCode code, String reason) {}
@@ -59,35 +59,35 @@ public interface SessionPort {
     MemoryBudget memory();
 
     /** Returns messages that a member did not complete to their group. */
-    void giveBack(Group group, List<Pending> messages);
+    void returnToGroup(Group group, List<BacklogEntry> messages);
 
     /** Asks a group with a backlog to dispatch again, because its members have changed. */
-    void wantsWork(Group group);
+    void requestDispatch(Group group);
 
     /** Asks a group with a backlog to dispatch to a member that has credit again. */
-    void wantsWork(Member member);
+    void requestDispatch(Member member);
 
     /** Releases the key lock of a delivery that has ended, in whatever way. */
-    void over(Hold hold);
+    void unlock(KeyLock keyLock);
 
     /**
      * Locks the routing key of a delivery that has migrated here with its session.
      *
      * @return the lock; null if the group does not order by key
      */
-    default @Nullable Hold adopt(Group group, Message message) {
+    default @Nullable KeyLock adoptLock(Group group, Message message) {
         return null;
     }
 
     /** A delivery that locks a routing key has migrated to another node. */
-    default void depart(Hold hold) {}
+    default void migrateLock(KeyLock keyLock) {}
 
     /** Deletes a store reference that is no longer needed. */
-    default void drop(@Nullable Keep keep) {}
+    default void drop(@Nullable MessageRef ref) {}
 
     /** Resumes a paused group, after the messages that were returned to it. */
-    void returned(Group group);
+    void resumeDispatch(Group group);
 
     /** The last member of the group has left. */
-    void ended(Group group);
+    void groupEnded(Group group);
 }

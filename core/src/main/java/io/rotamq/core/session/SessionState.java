@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -16,17 +16,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a session that outlasts its connection and, if it is durable, a restart. It is a
- * state machine that only a {@link Change} alters: {@link Handlers} decide, {@link #execute} writes
- * and applies the change, and recovery replays what was written. Owned by the session's shard.
+ * state machine that only a {@link SessionChange} alters: {@link SessionCommands} decide, {@link
+ * #execute} writes and applies the change, and recovery replays what was written. Owned by the
+ * session's shard.
  *
  * <p>A change takes effect as soon as its records are in the journal; only the reply to the client
  * waits for their commit.
  */
 public final class SessionState {
-    final SubscriptionBook subscriptions;
-    final Inflight inflight;
+    final SessionSubscriptions subscriptions;
+    final InflightTable inflight;
     final SendQueue queue;
-    final Diary diary;
+    final SessionRecordWriter writer;
 
     /** Identifiers of the client's QoS 2 publishes that wait for their PUBREL. */
     final BitSet inbound = new BitSet();
@@ -37,46 +38,46 @@ public final class SessionState {
     private final int clientHash;
     private SessionRecord record;
 
-    SessionState(Session session, SessionPort port, SubscriptionBook subscriptions) {
+    SessionState(Session session, SessionPort port, SessionSubscriptions subscriptions) {
         this.session = session;
         this.port = port;
         this.tracer = port.meter().tracer();
         this.clientHash = session.clientId().hashCode();
         this.subscriptions = subscriptions;
-        this.inflight = new Inflight(port.memory());
+        this.inflight = new InflightTable(port.memory());
         this.queue = new SendQueue(port.settings().sessions(), port.memory());
-        this.diary = new Diary(port.archive());
+        this.writer = new SessionRecordWriter(port.messageStore());
         this.record = new SessionRecord(0, session.clientId(), 0, SessionRecord.CONNECTED, null);
     }
 
     /** Executes a command's change, and returns its reply. */
-    <R> R execute(Decision<R> decision) {
-        Change change = decision.change();
+    <R> R execute(CommandResult<R> decision) {
+        SessionChange change = decision.change();
         if (change != null) {
             execute(change);
         }
         return decision.reply();
     }
 
-    void execute(Change change) {
-        change.write(diary);
-        replay(change);
+    void execute(SessionChange change) {
+        change.write(writer);
+        apply(change);
     }
 
     /**
      * Applies a change without writing it: it is stored already, or is executed later with the
      * records that it depends on.
      */
-    void replay(Change change) {
-        change.replay(this);
+    void apply(SessionChange change) {
+        change.apply(this);
     }
 
-    void describe(SessionRecord next) {
+    void update(SessionRecord next) {
         SessionRecord before = record;
         record = next;
         if (next.id() != before.id()) {
-            diary.open(next.id());
-            port.durableBegins();
+            writer.open(next.id());
+            port.durableSessionStarted();
         }
         if (next.expiry() != before.expiry()) {
             session.expiryChanged();
@@ -93,7 +94,9 @@ public final class SessionState {
      * durable until it ends, even if the interval is now 0.
      */
     public void connected(long expiry, @Nullable Will will) {
-        execute(Handlers.describe(this, expiry, SessionRecord.CONNECTED, will, record.custody()));
+        execute(
+                SessionCommands.update(
+                        this, expiry, SessionRecord.CONNECTED, will, record.migrationState()));
     }
 
     /** Sets the user name for the next write of the session record. */
@@ -103,7 +106,13 @@ public final class SessionState {
 
     /** Records the Session Expiry Interval of a DISCONNECT, in seconds. */
     public void expiry(long seconds) {
-        execute(Handlers.describe(this, seconds, record.away(), record.will(), record.custody()));
+        execute(
+                SessionCommands.update(
+                        this,
+                        seconds,
+                        record.offlineSince(),
+                        record.will(),
+                        record.migrationState()));
     }
 
     /**
@@ -112,54 +121,58 @@ public final class SessionState {
      * @param since milliseconds of the wall clock
      * @param will the will that is still to be published
      */
-    public void away(long since, @Nullable Will will) {
-        execute(Handlers.describe(this, record.expiry(), since, will, record.custody()));
+    public void disconnected(long since, @Nullable Will will) {
+        execute(
+                SessionCommands.update(
+                        this, record.expiry(), since, will, record.migrationState()));
     }
 
     /** Replaces or removes the will that is still to be published. */
     public void will(@Nullable Will will) {
         if (!Objects.equals(will, record.will())) {
-            custody(record.custody(), will);
+            migrationState(record.migrationState(), will);
         }
     }
 
-    void custody(Custody custody, @Nullable Will will) {
-        execute(Handlers.describe(this, record.expiry(), record.away(), will, custody));
+    void migrationState(MigrationState migrationState, @Nullable Will will) {
+        execute(
+                SessionCommands.update(
+                        this, record.expiry(), record.offlineSince(), will, migrationState));
     }
 
     /** Whether an inbound QoS 2 publish with that packet identifier awaits its PUBREL. */
-    public boolean owns(int packetId) {
+    public boolean awaitsPubrel(int packetId) {
         return inbound.get(packetId);
     }
 
     /**
      * Accepts ownership of an inbound QoS 2 message [MQTT-4.3.3-10], in memory only. Its record is
-     * already stored, or {@linkplain #recordOwned is written later}.
+     * already stored, or {@linkplain #storeInbound is written later}.
      */
-    public void own(int packetId) {
-        replay(new Change.Owned(packetId, true));
+    public void acceptInbound(int packetId) {
+        apply(new SessionChange.InboundQos2(packetId, true));
     }
 
-    /** Undoes {@link #own}, because the message could not be stored. */
-    public void disown(int packetId) {
-        replay(new Change.Owned(packetId, false));
+    /** Undoes {@link #acceptInbound}, because the message could not be stored. */
+    public void forgetInbound(int packetId) {
+        apply(new SessionChange.InboundQos2(packetId, false));
     }
 
     /**
      * Stores the packet identifier of an inbound QoS 2 message, in the same batch as the message.
      */
-    public void recordOwned(int packetId) {
-        execute(new Change.Owned(packetId, true));
+    public void storeInbound(int packetId) {
+        execute(new SessionChange.InboundQos2(packetId, true));
     }
 
     /** Handles a PUBREL [MQTT-4.3.3-11]; false if the packet identifier is unknown. */
-    public boolean release(int packetId) {
-        return execute(Handlers.pubrel(this, packetId));
+    public boolean releaseInbound(int packetId) {
+        return execute(SessionCommands.pubrel(this, packetId));
     }
 
     /** Deletes the remaining records of an ended session. */
     public void erase() {
-        execute(new Change.Erased());
+        execute(new SessionChange.Erased());
     }
 
     /** The subscriptions that a grant combines, in the grant's order. */
@@ -182,16 +195,16 @@ public final class SessionState {
                 member == null ? null : member.group().toString());
     }
 
-    SessionTrace trace(Outbound outbound) {
-        return trace(outbound.message, outbound.grant, outbound.member);
+    SessionTrace trace(InflightDelivery delivery) {
+        return trace(delivery.message, delivery.grant, delivery.member);
     }
 
     /**
      * Recorded for every active trace, which labels the message's next delivery as a redispatch.
      */
-    void traceReturn(Outbound outbound, String reason) {
+    void traceReturn(InflightDelivery delivery, String reason) {
         if (tracer.isOn()) {
-            trace(outbound).returned(outbound.packetId, reason);
+            trace(delivery).returned(delivery.packetId, reason);
         }
     }
 }

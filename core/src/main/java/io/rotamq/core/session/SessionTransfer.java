@@ -4,8 +4,8 @@ import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.migration.snapshot.SnapshotMessages;
@@ -13,7 +13,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.session.SendQueue.Waiting;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Will;
@@ -34,7 +34,7 @@ public final class SessionTransfer {
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
-    private final SubscriptionBook subscriptions;
+    private final SessionSubscriptions subscriptions;
     private final Outbox outbox;
     private final LongSupplier generations;
 
@@ -61,32 +61,32 @@ public final class SessionTransfer {
      * @param will the will that is still to be published
      * @param horizon for each series of message identities, the last one that this node has seen
      */
-    public Luggage pack(Clock clock, @Nullable Will will, List<Long> horizon) {
+    public Luggage snapshot(Clock clock, @Nullable Will will, List<Long> horizon) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         subscriptions.values().forEach(each -> builder.subscription(each.record(Luggage.SESSION)));
         state.inbound.stream().forEach(builder::inbound);
         outbox.pack(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
-        Luggage.Past past = known.past(horizon);
+        Luggage.Past history = known.past(horizon);
         Receipts receipts = port.receipts();
         if (receipts != null) {
-            Set<Long> seen = new LinkedHashSet<>(past.seen());
-            receipts.forEach(session.number(), seen::add);
-            past = new Luggage.Past(List.copyOf(seen), past.horizon());
+            Set<Long> seen = new LinkedHashSet<>(history.seen());
+            receipts.forEach(session.storeId(), seen::add);
+            history = new Luggage.Past(List.copyOf(seen), history.horizon());
             renewReceipts(receipts, 1);
         }
-        return builder.session(state.record(), will, past);
+        return builder.session(state.record(), will, history);
     }
 
     /** False for a QoS 2 message that a replicated node has resent; else records its receipt. */
     static boolean isFirstCopy(Session session, SessionPort port, Message message) {
         Receipts receipts = port.receipts();
-        Stored stored = message.stored();
+        StoredMessage stored = message.stored();
         if (receipts == null || (stored == null && !session.isDurable())) {
             return true;
         }
-        long scope = session.isDurable() ? session.number() : Receipts.scope(session.clientId());
+        long scope = session.isDurable() ? session.storeId() : Receipts.scope(session.clientId());
         if (receipts.isDuplicate(scope, message.identity(), message.arrival())) {
             return false;
         }
@@ -98,20 +98,20 @@ public final class SessionTransfer {
     }
 
     private static Batch batch(SessionPort port) {
-        return Objects.requireNonNull(port.archive()).journal().record();
+        return Objects.requireNonNull(port.messageStore()).journal().record();
     }
 
     /** After a crash, the copy that loses a migration forwards its whole queue to the other. */
     private void renewReceipts(Receipts receipts, int lowestQos) {
-        for (Waiting waiting :
+        for (QueuedDelivery delivery :
                 state.queue.select(each -> each.member() == null && each.qos() >= lowestQos)) {
-            receipts.add(session.number(), waiting.message().identity(), 0);
-            if (waiting.qos() == 2 && waiting.keep() != null) {
+            receipts.add(session.storeId(), delivery.message().identity(), 0);
+            if (delivery.qos() == 2 && delivery.ref() != null) {
                 receipts.put(
                         batch(port),
-                        session.number(),
-                        waiting.message().identity(),
-                        waiting.keep().stored().id());
+                        session.storeId(),
+                        delivery.message().identity(),
+                        delivery.ref().stored().id());
             }
         }
     }
@@ -121,23 +121,23 @@ public final class SessionTransfer {
      * messages.
      */
     public void freeze() {
-        session.keepsTurn(false);
+        session.queueWhileOffline(false);
     }
 
     public void unfreeze() {
-        session.keepsTurn(true);
+        session.queueWhileOffline(true);
     }
 
-    /** Call before {@link #taken} if it is unknown which snapshot the other node has. */
-    public void keepPlain() {
-        outbox.leftovers().unpackPlain();
+    /** Call before {@link #snapshotAccepted} if it is unknown which snapshot the other node has. */
+    public void keepPlainMessages() {
+        outbox.unfinished().excludePlainFromSnapshot();
     }
 
     /** Its QoS 2 messages whose publish is not committed, and would be repeated after a crash. */
-    public List<Stored> uncommitted() {
+    public List<StoredMessage> uncommitted() {
         List<Message> all = new ArrayList<>();
         state.queue.forEach(each -> all.add(each.message()));
-        for (Outbound o = state.inflight.first(); o != null; o = o.next) {
+        for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
             all.add(o.message);
         }
         return all.stream()
@@ -149,47 +149,48 @@ public final class SessionTransfer {
     }
 
     /** Queued plain messages, and the action that removes them once the new owner has them. */
-    public record Rest(Luggage messages, Runnable remove) {}
+    public record QueuedMessages(Luggage messages, Runnable remove) {}
 
-    /** Like {@link #packRest}, but the messages stay stored. */
-    public Rest copyRest(Clock clock) {
+    /** Like {@link #takeQueued}, but the messages stay stored. */
+    public QueuedMessages copyQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        List<Waiting> plain = state.queue.select(each -> each.member() == null);
+        List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
         plain.forEach(each -> addQueued(builder, each));
-        return new Rest(
-                builder.messagesOnly(Custody.GIVEN), () -> outbox.leftovers().forget(plain));
+        return new QueuedMessages(
+                builder.messagesOnly(MigrationState.TRANSFERRED),
+                () -> outbox.unfinished().removeForwarded(plain));
     }
 
     /** Records whether another node may have a copy, and the pending will. */
-    public void custody(Custody custody, @Nullable Will will) {
-        state.custody(custody, will);
-        if (custody == Custody.HERE) {
-            outbox.leftovers().unpacked();
+    public void migrationState(MigrationState migrationState, @Nullable Will will) {
+        state.migrationState(migrationState, will);
+        if (migrationState == MigrationState.LOCAL) {
+            outbox.unfinished().snapshotRejected();
         }
     }
 
     /** Notes that a snapshot was sent to another node before the restart. */
-    public void wasOffered() {
-        outbox.leftovers().packed();
+    public void markSnapshotSent() {
+        outbox.unfinished().snapshotted();
     }
 
     /** The other node has the snapshot; later group messages return to their groups. */
-    public void taken() {
-        outbox.leftovers().forgetPacked();
+    public void snapshotAccepted() {
+        outbox.unfinished().snapshotAccepted();
         freeze();
-        outbox.leftovers().returnShares();
+        outbox.unfinished().returnShared();
     }
 
     /** It is unknown whether another node has the snapshot, if one was taken. */
-    public void doubt() {
-        outbox.leftovers().doubtPacked();
+    public void snapshotInDoubt() {
+        outbox.unfinished().snapshotInDoubt();
     }
 
     /** Removes the queued plain messages, for the node that owns the client's session now. */
-    public Luggage packRest(Clock clock, Custody custody) {
+    public Luggage takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        outbox.leftovers().surrender(builder);
-        return builder.messagesOnly(custody);
+        outbox.unfinished().movePlainTo(builder);
+        return builder.messagesOnly(migrationState);
     }
 
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
@@ -200,41 +201,50 @@ public final class SessionTransfer {
     }
 
     /** The session now lives on another node, and receives nothing more here. */
-    public void depart() {
+    public void removeMigrated() {
         session.leaveNode();
     }
 
     /**
      * Restores another node's snapshot into this new session.
      *
-     * @param arrivals supplies this shard's arrival numbers
+     * @param arrivalNumbers supplies this shard's arrival numbers
      */
-    public void unpack(Luggage snapshot, Clock clock, LongSupplier arrivals) {
-        unpack(snapshot, clock, arrivals, Custody.HERE);
+    public void importSnapshot(Luggage snapshot, Clock clock, LongSupplier arrivalNumbers) {
+        importSnapshot(snapshot, clock, arrivalNumbers, MigrationState.LOCAL);
     }
 
-    /** As {@link Custody#OFFERED}, the copy is frozen until the registry decides on it. */
-    public void unpack(Luggage snapshot, Clock clock, LongSupplier arrivals, Custody custody) {
-        Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivals);
+    /** As {@link MigrationState#OFFERED}, the copy is frozen until the registry decides on it. */
+    public void importSnapshot(
+            Luggage snapshot,
+            Clock clock,
+            LongSupplier arrivalNumbers,
+            MigrationState migrationState) {
+        Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         deduplicator().resume(snapshot.past());
-        SessionRecord there = snapshot.session();
-        state.username(there.username());
-        Change described =
-                Handlers.describe(state, there.expiry(), there.away(), there.will(), custody);
-        if (custody == Custody.HERE) {
-            state.replay(described);
+        SessionRecord imported = snapshot.session();
+        state.username(imported.username());
+        SessionChange updated =
+                SessionCommands.update(
+                        state,
+                        imported.expiry(),
+                        imported.offlineSince(),
+                        imported.will(),
+                        migrationState);
+        if (migrationState == MigrationState.LOCAL) {
+            state.apply(updated);
         } else {
-            state.execute(described);
+            state.execute(updated);
             freeze();
         }
-        Restoration restoration = session.restoration();
+        SessionRestorer restorer = session.restorer();
         snapshot.subscriptions()
-                .forEach(record -> restoration.unpack(record, generations.getAsLong()));
-        snapshot.inbound().forEach(record -> state.recordOwned(record.packetId()));
+                .forEach(record -> restorer.importRecord(record, generations.getAsLong()));
+        snapshot.inbound().forEach(record -> state.storeInbound(record.packetId()));
         for (DeliveryRecord record : snapshot.deliveries()) {
             Message message = messages.get(record.message());
             if (message != null) {
-                restoration.unpack(record, message);
+                restorer.importRecord(record, message);
                 if (record.group().isEmpty()) {
                     deduplicator().admits(message);
                 }
@@ -243,24 +253,24 @@ public final class SessionTransfer {
         Receipts receipts = port.receipts();
         if (receipts != null) {
             for (long identity : snapshot.past().seen()) {
-                receipts.add(session.number(), identity, 0);
-                receipts.put(batch(port), session.number(), identity, 0);
+                receipts.add(session.storeId(), identity, 0);
+                receipts.put(batch(port), session.storeId(), identity, 0);
             }
             renewReceipts(receipts, 2);
         }
         // Written last: the records may go in several batches, and a crash must not leave half a
         // session.
-        state.execute(described);
-        outbox.watch();
+        state.execute(updated);
+        outbox.schedulePurgeIfNeeded();
     }
 
     /**
      * Queues the messages that a previous owner forwards. Duplicates are skipped, and messages that
      * no subscription matches any more are counted as dropped.
      */
-    public void unpackRest(Luggage snapshot, Clock clock, LongSupplier arrivals) {
-        Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivals);
-        boolean following = snapshot.session().custody() == Custody.GIVEN;
+    public void importForwarded(Luggage snapshot, Clock clock, LongSupplier arrivalNumbers) {
+        Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
+        boolean following = snapshot.session().migrationState() == MigrationState.TRANSFERRED;
         Deduplicator deduplicator = session.deduplicator;
         if (deduplicator != null) {
             deduplicator.heard(port.now());
@@ -276,36 +286,37 @@ public final class SessionTransfer {
                         .dropMessage(
                                 DropReason.SESSION_ENDED, session, message, session.clientId());
             } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
-                boolean sure =
+                boolean certainlyNew =
                         (following
                                         && message.qos() == 2
                                         && port.receipts() != null
                                         && session.isDurable())
                                 || (deduplicator != null
                                         && deduplicator.isSureOf(message, following, port.now()));
-                session.plainGrants(message).forEach(grant -> deliver(message, grant, sure));
+                session.plainGrants(message)
+                        .forEach(grant -> deliver(message, grant, certainlyNew));
             }
         }
     }
 
     /**
-     * @param sure whether the session has certainly not received the message before
+     * @param certainlyNew whether the session has certainly not received the message before
      */
-    private void deliver(Message message, Grant grant, boolean sure) {
-        if (!sure && grant.qosOf(message) == 2) {
+    private void deliver(Message message, Grant grant, boolean certainlyNew) {
+        if (!certainlyNew && grant.qosOf(message) == 2) {
             port.meter().dropMessage(DropReason.UNCERTAIN, session, message, session.clientId());
             return;
         }
-        if (!sure) {
+        if (!certainlyNew) {
             port.meter().count(Counter.CLUSTER_UNCERTAIN);
         }
-        outbox.plain(message, grant);
+        outbox.deliverPlain(message, grant);
     }
 
     private boolean isNew(Message forwarded) {
         Receipts receipts = port.receipts();
         return receipts == null
-                || (!receipts.contains(session.number(), forwarded.identity())
+                || (!receipts.contains(session.storeId(), forwarded.identity())
                         && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded)));
     }
 
@@ -329,28 +340,28 @@ public final class SessionTransfer {
      * Continues the deduplication of the session that this one replaces, whose forwarded messages
      * may match the new subscriptions too.
      */
-    public void follows(Session before) {
+    public void inheritDeduplication(Session before) {
         session.deduplicator = before.deduplicator;
     }
 
     /** Adds a delivery that was sent, or may have been. */
-    static void addInFlight(SnapshotBuilder snapshot, Outbound outbound) {
+    static void addInFlight(SnapshotBuilder snapshot, InflightDelivery delivery) {
         snapshot.delivery(
-                outbound.message,
-                Diary.terms(outbound.grant, outbound.replayed),
-                Diary.group(outbound.member),
-                outbound.stage == Outbound.Stage.RELEASED
+                delivery.message,
+                SessionRecordWriter.options(delivery.grant, delivery.replayed),
+                SessionRecordWriter.group(delivery.member),
+                delivery.stage == InflightDelivery.Stage.RELEASED
                         ? DeliveryRecord.Stage.RELEASED
                         : DeliveryRecord.Stage.PUBLISHED,
-                outbound.packetId);
+                delivery.packetId);
     }
 
-    static void addQueued(SnapshotBuilder snapshot, Waiting queued) {
+    static void addQueued(SnapshotBuilder snapshot, QueuedDelivery queued) {
         snapshot.delivery(
                 queued.message(),
-                Diary.terms(queued.grant(), false),
-                Diary.group(queued.member()),
-                DeliveryRecord.Stage.WAITING,
+                SessionRecordWriter.options(queued.grant(), false),
+                SessionRecordWriter.group(queued.member()),
+                DeliveryRecord.Stage.QUEUED,
                 0);
     }
 }

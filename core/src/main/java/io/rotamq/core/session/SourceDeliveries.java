@@ -2,7 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.session.SendQueue.Waiting;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.source.DeliveryListener.Outcome;
@@ -20,19 +20,19 @@ public final class SourceDeliveries {
     private final SessionPort port;
     private final SessionState state;
     private final Outbox outbox;
-    private final Wire wire;
+    private final DeliverySender sender;
 
-    SourceDeliveries(Session session, SessionPort port, Outbox outbox, Wire wire) {
+    SourceDeliveries(Session session, SessionPort port, Outbox outbox, DeliverySender sender) {
         this.session = session;
         this.port = port;
         this.state = session.state();
         this.outbox = outbox;
-        this.wire = wire;
+        this.sender = sender;
     }
 
     /** Uses a credit that was claimed under {@code epoch}, whatever the granted QoS. */
     public void deliver(Member member, long epoch, Message message, DeliveryListener listener) {
-        Connection to = wire.connection();
+        Connection to = sender.connection();
         Grant grant = member.grant();
         if (to == null || member.hasLeft() || epoch != session.window().epoch()) {
             settle(epoch, listener, Outcome.UNSENT);
@@ -43,16 +43,17 @@ public final class SourceDeliveries {
             return;
         }
         member.tally().countDelivered();
-        Waiting waiting = new Waiting(message, grant, null, null, null);
-        if (waiting.qos() == 0) {
-            wire.transmit(to, new Outbound(waiting, null, 0, false), false);
+        QueuedDelivery queued = new QueuedDelivery(message, grant, null, null, null);
+        if (queued.qos() == 0) {
+            sender.transmit(to, new InflightDelivery(queued, null, 0, false), false);
             settle(epoch, listener, Outcome.ACKNOWLEDGED);
             return;
         }
-        Outbound outbound = new Outbound(waiting, null, state.inflight.nextId(), false);
-        outbound.listener = listener;
-        state.execute(new Change.Sent(outbound, null, false));
-        wire.transmit(to, outbound, false);
+        InflightDelivery delivery =
+                new InflightDelivery(queued, null, state.inflight.nextId(), false);
+        delivery.listener = listener;
+        state.execute(new SessionChange.Sent(delivery, null, false));
+        sender.transmit(to, delivery, false);
     }
 
     /** Closes the connection of that epoch, if it is still the current one. */
@@ -67,7 +68,7 @@ public final class SourceDeliveries {
      * Whether the client has yet to acknowledge a message that the group itself gave to the member.
      */
     public boolean hasGroupDeliveries(Member member) {
-        for (Outbound o = state.inflight.first(); o != null; o = o.next) {
+        for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
             if (o.member == member) {
                 return true;
             }
@@ -76,10 +77,10 @@ public final class SourceDeliveries {
     }
 
     static void connectionEnded(SessionState state) {
-        for (Outbound o = state.inflight.first(); o != null; o = o.next) {
+        for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
             DeliveryListener listener = o.listener;
             if (listener != null) {
-                state.execute(new Change.Finished(o, Change.Fate.OVER));
+                state.execute(new SessionChange.Finished(o, SessionChange.Disposition.DONE));
                 state.traceReturn(o, "disconnected");
                 listener.settled(Outcome.LOST);
             }

@@ -34,21 +34,25 @@ public record Subscription(
     /**
      * Its stored form.
      *
-     * @param number the session's id in the store
+     * @param sessionId the session's id in the store
      */
-    SubscriptionRecord record(long number) {
+    SubscriptionRecord record(long sessionId) {
         return record(
-                number, filter, grant, since, member == null ? KeyFilter.EVERY_KEY : member.keys());
+                sessionId,
+                filter,
+                grant,
+                since,
+                member == null ? KeyFilter.ALL_KEYS : member.keys());
     }
 
     static SubscriptionRecord record(
-            long number, SubscriptionFilter filter, Grant grant, long since, KeyFilter keys) {
+            long sessionId, SubscriptionFilter filter, Grant grant, long since, KeyFilter keys) {
         SubscriptionRecord.Options options =
                 new SubscriptionRecord.Options(
                         grant.qos(), grant.noLocal(), grant.retainAsPublished());
         int[] identifiers = grant.identifiers();
         return new SubscriptionRecord(
-                number,
+                sessionId,
                 filter,
                 options,
                 identifiers.length == 0 ? 0 : identifiers[0],

@@ -19,29 +19,31 @@ import org.jspecify.annotations.Nullable;
  * the group's owner shard; any thread may read the counts.
  */
 final class Backlog {
-    private final Map<Object, Line> lines = new HashMap<>();
+    private final Map<Object, BacklogQueue> queues = new HashMap<>();
 
     /** The non-empty queues, ordered by their oldest message. */
-    private final IndexedHeap<Line> byAge = new IndexedHeap<>(Line.Index.ALL);
+    private final IndexedHeap<BacklogQueue> byAge = new IndexedHeap<>(BacklogQueue.Index.ALL);
 
-    private final IndexedHeap<Line> unowned = new IndexedHeap<>(Line.Index.READY);
-    private final IndexedHeap<Line> unownedAtMostOnce = new IndexedHeap<>(Line.Index.READY);
+    private final IndexedHeap<BacklogQueue> unassigned =
+            new IndexedHeap<>(BacklogQueue.Index.READY);
+    private final IndexedHeap<BacklogQueue> unassignedQos0 =
+            new IndexedHeap<>(BacklogQueue.Index.READY);
 
     /**
      * Key locks that block no queue here, because the group no longer uses {@code key_shared} or
      * another node owns its key queues. They apply again if that changes.
      */
-    private final Set<Hold> asleep = new HashSet<>(0);
+    private final Set<KeyLock> dormantLocks = new HashSet<>(0);
 
     /** In a cluster, the locks on local queues, by message identity. */
-    private final Map<Long, Hold> byIdentity = new HashMap<>(0);
+    private final Map<Long, KeyLock> byIdentity = new HashMap<>(0);
 
     private final AtomicInteger size = new AtomicInteger();
-    private final AtomicInteger waitingLines = new AtomicInteger();
+    private final AtomicInteger nonEmptyQueues = new AtomicInteger();
     private final AtomicInteger longest = new AtomicInteger();
-    private final AtomicInteger held = new AtomicInteger();
-    private Regime regime;
-    private long nextLine;
+    private final AtomicInteger lockCount = new AtomicInteger();
+    private GroupPolicy policy;
+    private long nextQueueNumber;
 
     /** Failed messages that wait for their next attempt, outside the queues. */
     private final Set<RetryScheduler.Retry> retries = new LinkedHashSet<>(0);
@@ -57,13 +59,13 @@ final class Backlog {
     /** Whether the owner shard lists the group among those with a backlog. */
     boolean listed;
 
-    Backlog(Regime regime) {
-        this.regime = regime;
+    Backlog(GroupPolicy policy) {
+        this.policy = policy;
     }
 
     /** The policy by which messages are currently assigned to queues. */
-    Regime regime() {
-        return regime;
+    GroupPolicy policy() {
+        return policy;
     }
 
     int size() {
@@ -75,120 +77,120 @@ final class Backlog {
     }
 
     /** The number of non-empty queues. */
-    int lines() {
-        return waitingLines.getOpaque();
+    int queues() {
+        return nonEmptyQueues.getOpaque();
     }
 
     /** The greatest length of any queue since the backlog was last empty. */
-    int longestLine() {
+    int longestQueue() {
         return longest.getOpaque();
     }
 
     /** The number of key locks that block a queue. */
-    int held() {
-        return held.getOpaque();
+    int lockCount() {
+        return lockCount.getOpaque();
     }
 
     /**
      * The message's queue, created if necessary. A caller that leaves it empty must {@link #close}
      * it.
      */
-    Line lineOf(Message message) {
-        Object key = regime.lineOf(message);
-        Line line = lines.get(key);
-        if (line == null) {
-            line = new Line(key, regime.isApart(message), nextLine++);
-            lines.put(key, line);
+    BacklogQueue queueOf(Message message) {
+        Object key = policy.queueKey(message);
+        BacklogQueue queue = queues.get(key);
+        if (queue == null) {
+            queue = new BacklogQueue(key, policy.usesQos0Queue(message), nextQueueNumber++);
+            queues.put(key, queue);
         }
-        return line;
+        return queue;
     }
 
     /** Whether earlier messages of its queue are waiting, or hold its key. */
     boolean blocks(Message message) {
-        Line line = lines.get(regime.lineOf(message));
-        return line != null && !line.isFree();
+        BacklogQueue queue = queues.get(policy.queueKey(message));
+        return queue != null && !queue.isFree();
     }
 
     /** Removes the queue if it is empty and unlocked. */
-    void close(Line line) {
-        if (line.isFree()) {
-            lines.remove(line.key(), line);
+    void close(BacklogQueue queue) {
+        if (queue.isFree()) {
+            queues.remove(queue.key(), queue);
         }
     }
 
-    void add(Line line, Pending pending) {
-        boolean first = line.isEmpty();
-        line.add(pending);
-        added(line);
+    void add(BacklogQueue queue, BacklogEntry entry) {
+        boolean first = queue.isEmpty();
+        queue.add(entry);
+        added(queue);
         if (first) {
-            link(line);
+            reposition(queue);
         }
     }
 
-    void addReturned(Line line, Pending pending) {
-        line.addReturned(pending);
-        added(line);
-        link(line);
+    void addReturned(BacklogQueue queue, BacklogEntry entry) {
+        queue.addReturned(entry);
+        added(queue);
+        reposition(queue);
     }
 
-    private void added(Line line) {
+    private void added(BacklogQueue queue) {
         add(size, 1);
-        if (line.size() > longest.getPlain()) {
-            longest.setOpaque(line.size());
+        if (queue.size() > longest.getPlain()) {
+            longest.setOpaque(queue.size());
         }
     }
 
-    @Nullable Pending poll(Line line) {
-        Pending first = line.poll();
-        removed(line, first == null ? 0 : 1);
+    @Nullable BacklogEntry poll(BacklogQueue queue) {
+        BacklogEntry first = queue.poll();
+        removed(queue, first == null ? 0 : 1);
         return first;
     }
 
     /** Removes a queue's expired entries, and those that the offering member has resumed. */
-    List<Pending> purge(Line line, long now) {
-        List<Pending> dead =
-                line.removeAll(pending -> !pending.isOpen() || pending.message().isExpired(now));
-        removed(line, dead.size());
+    List<BacklogEntry> purge(BacklogQueue queue, long now) {
+        List<BacklogEntry> dead =
+                queue.removeAll(entry -> !entry.isOpen() || entry.message().isExpired(now));
+        removed(queue, dead.size());
         return dead;
     }
 
-    private void removed(Line line, int count) {
+    private void removed(BacklogQueue queue, int count) {
         add(size, -count);
         if (isEmpty()) {
             longest.setOpaque(0);
         }
-        link(line);
-        close(line);
+        reposition(queue);
+        close(queue);
     }
 
     /** The queue with the oldest message, preferring QoS 0 queues; null if the backlog is empty. */
-    @Nullable Line oldest() {
+    @Nullable BacklogQueue oldest() {
         return byAge.isEmpty() ? null : byAge.first();
     }
 
     /** The non-empty queues, oldest first. */
-    List<Line> all() {
+    List<BacklogQueue> all() {
         return byAge.sorted();
     }
 
-    IndexedHeap<Line> unowned(boolean atMostOnce) {
-        return atMostOnce ? unownedAtMostOnce : unowned;
+    IndexedHeap<BacklogQueue> unassigned(boolean qos0) {
+        return qos0 ? unassignedQos0 : unassigned;
     }
 
     /** Moves the queue to a wait list: that of one member, or that for any member. */
-    void hang(Line line, IndexedHeap<Line> queue) {
-        if (!line.waitsIn(queue)) {
-            leaveQueue(line);
-            line.queue = queue;
+    void park(BacklogQueue queue, IndexedHeap<BacklogQueue> waitList) {
+        if (!queue.waitsIn(waitList)) {
+            leaveWaitList(queue);
+            queue.waitList = waitList;
         }
-        link(line);
+        reposition(queue);
     }
 
     /** Moves all ready queues to a new wait list, so that each is dispatched afresh. */
-    IndexedHeap<Line> ready() {
-        IndexedHeap<Line> ready = new IndexedHeap<>(Line.Index.READY);
-        for (Line line : all()) {
-            hang(line, ready);
+    IndexedHeap<BacklogQueue> ready() {
+        IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
+        for (BacklogQueue queue : all()) {
+            park(queue, ready);
         }
         return ready;
     }
@@ -211,11 +213,11 @@ final class Backlog {
     /** Where the strategy promises order, later messages of the same queue wait for the retry. */
     private void block(RetryScheduler.Retry retry) {
         retry.blocked = null;
-        if (regime.strategy().hasAffinity() && regime.lanes() == null) {
-            Line line = lineOf(retry.pending.message());
-            line.retries++;
-            link(line);
-            retry.blocked = line;
+        if (policy.strategy().hasAffinity() && policy.keyOwner() == null) {
+            BacklogQueue queue = queueOf(retry.entry.message());
+            queue.retries++;
+            reposition(queue);
+            retry.blocked = queue;
         }
     }
 
@@ -223,69 +225,70 @@ final class Backlog {
     void removeRetry(RetryScheduler.Retry retry) {
         retries.remove(retry);
         retrying = retries.size();
-        Line line = retry.blocked;
-        if (line != null) {
-            line.retries--;
-            close(line);
+        BacklogQueue queue = retry.blocked;
+        if (queue != null) {
+            queue.retries--;
+            close(queue);
         }
     }
 
     /** A delivery has returned to the group, so its lock no longer blocks its queue. */
-    void returned(Pending pending) {
-        Hold hold = pending.hold();
-        if (hold != null && !hold.isOver()) {
-            hold.back = pending;
-            Line line = release(hold);
-            if (line != null) {
-                close(line);
+    void returned(BacklogEntry entry) {
+        KeyLock keyLock = entry.keyLock();
+        if (keyLock != null && !keyLock.hasEnded()) {
+            keyLock.returnedEntry = entry;
+            BacklogQueue queue = unlock(keyLock);
+            if (queue != null) {
+                close(queue);
             }
         }
     }
 
     /** Locks the queue for the delivery of one of its messages. */
-    Hold hold(Line line, Group group, Message message) {
-        Hold hold = new Hold(group, message);
-        hold(line, hold);
-        return hold;
+    KeyLock lock(BacklogQueue queue, Group group, Message message) {
+        KeyLock keyLock = new KeyLock(group, message);
+        lock(queue, keyLock);
+        return keyLock;
     }
 
-    private void hold(Line line, Hold hold) {
-        line.hold(hold);
-        add(held, 1);
-        link(line);
-        Hold twin = hold.identity() == 0 ? null : byIdentity.put(hold.identity(), hold);
-        if (twin != null && (twin.away || hold.away)) {
+    private void lock(BacklogQueue queue, KeyLock keyLock) {
+        queue.lock(keyLock);
+        add(lockCount, 1);
+        reposition(queue);
+        KeyLock duplicate =
+                keyLock.identity() == 0 ? null : byIdentity.put(keyLock.identity(), keyLock);
+        if (duplicate != null && (duplicate.remote || keyLock.remote)) {
             // Another node reported a delivery that is also known here. Its end is reported only
             // once, so only one lock may remain.
-            Hold needless = twin.away ? twin : hold;
-            byIdentity.put(hold.identity(), twin.away ? hold : twin);
-            needless.over();
-            release(needless);
+            KeyLock redundant = duplicate.remote ? duplicate : keyLock;
+            byIdentity.put(keyLock.identity(), duplicate.remote ? keyLock : duplicate);
+            redundant.ended();
+            unlock(redundant);
         }
     }
 
     /** The lock of that message's delivery on a local queue; null if there is none. */
-    @Nullable Hold find(long identity) {
+    @Nullable KeyLock find(long identity) {
         return byIdentity.get(identity);
     }
 
     /** The locks on local queues whose deliveries are on other nodes. */
-    List<Hold> away() {
-        return byIdentity.values().stream().filter(hold -> hold.away).toList();
+    List<KeyLock> remoteLocks() {
+        return byIdentity.values().stream().filter(keyLock -> keyLock.remote).toList();
     }
 
     /** The messages of local deliveries that lock their keys, in no particular order. */
-    List<Message> heldHere() {
+    List<Message> lockedLocally() {
         List<Message> messages = new ArrayList<>();
-        asleep.forEach(hold -> messages.add(hold.message()));
-        for (Line line : lines.values()) {
-            line.holds().stream()
-                    .filter(hold -> !hold.away)
-                    .forEach(hold -> messages.add(hold.message()));
-            for (Pending pending : line.returned()) {
-                Hold hold = pending.hold();
-                if (hold != null && !hold.isOver()) {
-                    messages.add(hold.message());
+        dormantLocks.forEach(keyLock -> messages.add(keyLock.message()));
+        for (BacklogQueue queue : queues.values()) {
+            queue.locks().stream()
+                    .filter(keyLock -> !keyLock.remote)
+                    .forEach(keyLock -> messages.add(keyLock.message()));
+            for (BacklogEntry entry : queue.returned()) {
+                KeyLock keyLock = entry.keyLock();
+                if (keyLock != null && !keyLock.hasEnded()) {
+                    messages.add(keyLock.message());
                 }
             }
         }
@@ -294,103 +297,103 @@ final class Backlog {
 
     /** Whether any queued message arrived before {@code arrival}. */
     boolean hasOlder(long arrival) {
-        return lines.values().stream().anyMatch(line -> line.oldest() < arrival);
+        return queues.values().stream().anyMatch(queue -> queue.oldest() < arrival);
     }
 
     /**
      * Removes a lock whose delivery has ended or returned. Returns the queue that it blocked, if
      * any.
      */
-    @Nullable Line release(Hold hold) {
-        Line line = hold.line;
-        if (line != null) {
-            line.release(hold);
-            add(held, -1);
-            link(line);
-            byIdentity.remove(hold.identity(), hold);
+    @Nullable BacklogQueue unlock(KeyLock keyLock) {
+        BacklogQueue queue = keyLock.queue;
+        if (queue != null) {
+            queue.unlock(keyLock);
+            add(lockCount, -1);
+            reposition(queue);
+            byIdentity.remove(keyLock.identity(), keyLock);
         } else {
-            asleep.remove(hold);
+            dormantLocks.remove(keyLock);
         }
-        return line;
+        return queue;
     }
 
     /** The offering member has resumed the delivery, so its lock blocks the key again. */
     @SuppressWarnings("ReferenceEquality") // only the entry that returned last counts
-    void resumed(Pending pending) {
-        Hold hold = pending.hold();
-        if (hold == null || hold.isOver() || hold.back != pending) {
+    void resumed(BacklogEntry entry) {
+        KeyLock keyLock = entry.keyLock();
+        if (keyLock == null || keyLock.hasEnded() || keyLock.returnedEntry != entry) {
             return;
         }
-        hold.back = null;
-        lay(hold);
+        keyLock.returnedEntry = null;
+        assign(keyLock);
     }
 
     /** Applies the lock of a delivery that began on another node or under another policy. */
-    void lay(Hold hold) {
-        if (regime.isKeyed()) {
-            hold(lineOf(hold.message()), hold);
-        } else if (!hold.away || regime.lanes() == null) {
-            asleep.add(hold);
+    void assign(KeyLock keyLock) {
+        if (policy.locksKeysLocally()) {
+            lock(queueOf(keyLock.message()), keyLock);
+        } else if (!keyLock.remote || policy.keyOwner() == null) {
+            dormantLocks.add(keyLock);
         }
     }
 
     /** Whether the queue still belongs to this backlog. */
     @SuppressWarnings("ReferenceEquality") // compares by identity
-    boolean has(Line line) {
-        return lines.get(line.key()) == line;
+    boolean has(BacklogQueue queue) {
+        return queues.get(queue.key()) == queue;
     }
 
     /**
      * Switches to another policy; true if that rebuilt the queues, which must then all be
      * dispatched.
      */
-    boolean follow(Regime next) {
-        boolean anew = !next.choosesLike(regime);
-        if (anew) {
-            lay(next);
+    boolean switchPolicy(GroupPolicy next) {
+        boolean rebuilt = !next.choosesLike(policy);
+        if (rebuilt) {
+            assign(next);
         }
-        regime = next;
-        return anew;
+        policy = next;
+        return rebuilt;
     }
 
     /**
      * Redistributes all messages over new queues in order of arrival, with returned messages first.
      */
-    private void lay(Regime next) {
-        Collection<Line> before = List.copyOf(lines.values());
-        List<Pending> returned = new ArrayList<>();
-        List<Pending> fresh = new ArrayList<>();
-        List<Hold> holds = new ArrayList<>(asleep);
-        for (Line line : before) {
-            byAge.remove(line);
-            leaveQueue(line);
-            returned.addAll(line.returned());
-            fresh.addAll(line.fresh());
-            holds.addAll(line.holds());
+    private void assign(GroupPolicy next) {
+        Collection<BacklogQueue> before = List.copyOf(queues.values());
+        List<BacklogEntry> returned = new ArrayList<>();
+        List<BacklogEntry> fresh = new ArrayList<>();
+        List<KeyLock> locks = new ArrayList<>(dormantLocks);
+        for (BacklogQueue queue : before) {
+            byAge.remove(queue);
+            leaveWaitList(queue);
+            returned.addAll(queue.returned());
+            fresh.addAll(queue.fresh());
+            locks.addAll(queue.locks());
         }
-        lines.clear();
-        asleep.clear();
+        queues.clear();
+        dormantLocks.clear();
         byIdentity.clear();
-        regime = next;
+        policy = next;
         size.setOpaque(0);
         longest.setOpaque(0);
-        held.setOpaque(0);
-        for (Hold hold : holds) {
-            hold.line = null;
-            hold.next = null;
-            lay(hold);
+        lockCount.setOpaque(0);
+        for (KeyLock keyLock : locks) {
+            keyLock.queue = null;
+            keyLock.next = null;
+            assign(keyLock);
         }
         retries.forEach(this::block);
-        fresh.sort(Line.BY_ARRIVAL);
-        fresh.forEach(pending -> add(lineOf(pending.message()), pending));
-        returned.forEach(pending -> addReturned(lineOf(pending.message()), pending));
+        fresh.sort(BacklogQueue.BY_ARRIVAL);
+        fresh.forEach(entry -> add(queueOf(entry.message()), entry));
+        returned.forEach(entry -> addReturned(queueOf(entry.message()), entry));
     }
 
-    private static void leaveQueue(Line line) {
-        IndexedHeap<Line> queue = line.queue;
-        if (queue != null) {
-            queue.remove(line);
-            line.queue = null;
+    private static void leaveWaitList(BacklogQueue queue) {
+        IndexedHeap<BacklogQueue> waitList = queue.waitList;
+        if (waitList != null) {
+            waitList.remove(queue);
+            queue.waitList = null;
         }
     }
 
@@ -398,22 +401,22 @@ final class Backlog {
      * Updates the heaps after any change to a queue: its position depends on its head and its
      * locks.
      */
-    private void link(Line line) {
-        Pending first = line.peek();
+    private void reposition(BacklogQueue queue) {
+        BacklogEntry first = queue.peek();
         if (first != null) {
-            line.age = first.message().arrival();
-            byAge.put(line);
+            queue.age = first.message().arrival();
+            byAge.put(queue);
         } else {
-            byAge.remove(line);
+            byAge.remove(queue);
         }
-        IndexedHeap<Line> queue = line.queue;
-        if (queue != null && line.isReady()) {
-            queue.put(line);
+        IndexedHeap<BacklogQueue> waitList = queue.waitList;
+        if (waitList != null && queue.isReady()) {
+            waitList.put(queue);
         } else {
-            leaveQueue(line);
+            leaveWaitList(queue);
         }
-        if (waitingLines.getPlain() != byAge.size()) {
-            waitingLines.setOpaque(byAge.size());
+        if (nonEmptyQueues.getPlain() != byAge.size()) {
+            nonEmptyQueues.setOpaque(byAge.size());
         }
     }
 

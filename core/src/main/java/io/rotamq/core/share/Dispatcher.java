@@ -1,6 +1,6 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
@@ -8,7 +8,7 @@ import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Candidate;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.hook.GroupTrace;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class Dispatcher {
     private final Meter meter;
     private final MemoryBudget memory;
     private final long seed;
-    private @Nullable Claim claim;
+    private @Nullable DispatchAttempt attempt;
 
     /**
      * @param seed for the strategies' random choices; different on each shard
@@ -38,12 +38,12 @@ public final class Dispatcher {
     /** Whether the group's policy refuses a new message just now. */
     public boolean refuses(Group group, Message message) {
         int qos = message.qos();
-        Regime regime = group.regime();
-        if (qos == 0 || regime.settings().backlog().overflow() != Overflow.REJECT_NEW) {
+        GroupPolicy policy = group.policy();
+        if (qos == 0 || policy.settings().backlog().overflow() != Overflow.REJECT_NEW) {
             return false;
         }
-        Brake lane = laneBrake(group, regime, message);
-        return group.pending(qos) > 0 && (group.isFull() || (lane != null && lane.isRefusing()));
+        Backpressure ofKey = keyBackpressure(group, policy, message);
+        return group.pending(qos) > 0 && (group.isFull() || (ofKey != null && ofKey.isRefusing()));
     }
 
     /** Whether a publish of QoS 1 or 2 must be refused because the group could not hold it. */
@@ -54,56 +54,59 @@ public final class Dispatcher {
     /**
      * Dispatches the message to a member, adds it to the backlog, or counts it as dropped.
      *
-     * @param keep the group's reference to the stored message; null if it is not stored
+     * @param ref the group's reference to the stored message; null if it is not stored
      * @return the back-pressure that the publisher must wait for; null if there is none
      */
-    public @Nullable Brake publish(Group group, Message message, @Nullable Keep keep) {
-        Regime regime = group.regime();
-        if (regime.hasLanes() || group.waits(message.qos()) || group.isReturning()) {
-            return backlog(group, regime, message, keep);
+    public @Nullable Backpressure publish(Group group, Message message, @Nullable MessageRef ref) {
+        GroupPolicy policy = group.policy();
+        if (policy.ordersByKey() || group.hasPending(message.qos()) || group.isPaused()) {
+            return backlog(group, policy, message, ref);
         }
-        Member member = choose(group, regime, message, null);
+        Member member = choose(group, policy, message, null);
         if (member == null) {
-            return notPlaced(group, regime, message, keep);
+            return backlogOrDrop(group, policy, message, ref);
         }
-        if (group.isReturning()) {
-            withdraw(member, message);
-            return backlog(group, regime, message, keep);
+        if (group.isPaused()) {
+            returnCredit(member, message);
+            return backlog(group, policy, message, ref);
         }
-        port.deliver(member, claim().grant(), message, claim().epoch(), null, keep);
+        port.deliver(member, attempt().grant(), message, attempt().epoch(), null, ref);
         return null;
     }
 
     /** Runs the group's strategy for a newly published message. */
     @Nullable Member choose(Group group, Message message) {
-        return choose(group, group.regime(), message, null);
+        return choose(group, group.policy(), message, null);
     }
 
     /**
-     * Runs the group's strategy. {@link #claim} then has the details of the attempt.
+     * Runs the group's strategy. {@link #attempt} then has the details of the attempt.
      *
      * @param from the message's backlog queue; null if it was just published
      */
-    @Nullable Member choose(Group group, Regime regime, Message message, @Nullable Line from) {
-        Claim attempt = claim == null ? new Claim(message, seed) : claim;
-        claim = attempt.reset(message, from);
-        Candidate chosen = regime.strategy().choose(group.roster(), message, attempt);
-        if (meter.tracer().isOn() && regime.lanes() == null && (chosen != null || from == null)) {
+    @Nullable Member choose(
+            Group group, GroupPolicy policy, Message message, @Nullable BacklogQueue from) {
+        DispatchAttempt current = attempt == null ? new DispatchAttempt(message, seed) : attempt;
+        attempt = current.reset(message, from);
+        Candidate chosen = policy.strategy().choose(group.roster(), message, current);
+        if (meter.tracer().isOn()
+                && policy.keyOwner() == null
+                && (chosen != null || from == null)) {
             GroupTrace.chose(
                     meter.tracer(),
                     group.toString(),
-                    regime.settings().choice().strategy(),
+                    policy.settings().choice().strategy(),
                     message,
                     chosen,
-                    attempt);
+                    current);
         }
-        if (attempt.passedOver() > 0) {
-            meter.add(Counter.SHARED_PASSED_OVER, attempt.passedOver());
+        if (current.skippedCount() > 0) {
+            meter.add(Counter.SHARED_PASSED_OVER, current.skippedCount());
         }
         if (chosen == null) {
             return null;
         }
-        if (regime.lanes() == null) {
+        if (policy.keyOwner() == null) {
             meter.dispatched(group.settings().choice().strategy());
         }
         return Member.of(chosen);
@@ -113,46 +116,46 @@ public final class Dispatcher {
      * Returns the credit claimed from the member chosen last, which does not get the message after
      * all.
      */
-    void withdraw(Member member, Message message) {
-        long epoch = claim().epoch();
-        if (epoch >= 0 && claim().grant().qosOf(message) > 0) {
+    void returnCredit(Member member, Message message) {
+        long epoch = attempt().epoch();
+        if (epoch >= 0 && attempt().grant().qosOf(message) > 0) {
             port.unclaim(member, epoch);
         }
     }
 
     /** The latest attempt on this shard. */
-    Claim claim() {
-        Claim latest = claim;
+    DispatchAttempt attempt() {
+        DispatchAttempt latest = attempt;
         if (latest == null) {
             throw new IllegalStateException("no attempt was made");
         }
         return latest;
     }
 
-    private @Nullable Brake notPlaced(
-            Group group, Regime regime, Message message, @Nullable Keep keep) {
-        DropReason hopeless = hopeless(group, message);
-        if (hopeless == null) {
-            return backlog(group, regime, message, keep);
+    private @Nullable Backpressure backlogOrDrop(
+            Group group, GroupPolicy policy, Message message, @Nullable MessageRef ref) {
+        DropReason reason = dropReason(group, message);
+        if (reason == null) {
+            return backlog(group, policy, message, ref);
         }
-        group.dropMessage(hopeless, meter, message, null, message.topic());
-        port.drop(keep);
+        group.dropMessage(reason, meter, message, null, message.topic());
+        port.drop(ref);
         return null;
     }
 
     /** The reason to drop a message that no member took; null if it can wait in the backlog. */
-    @Nullable DropReason hopeless(Group group, Message message) {
-        return hopeless(group, message, claim());
+    @Nullable DropReason dropReason(Group group, Message message) {
+        return dropReason(group, message, attempt());
     }
 
-    static @Nullable DropReason hopeless(Group group, Message message, Claim attempt) {
-        if (attempt.awaited() != null) {
+    static @Nullable DropReason dropReason(Group group, Message message, DispatchAttempt current) {
+        if (current.awaited() != null) {
             return null;
         }
-        if (attempt.isKeyFiltered()) {
+        if (current.isKeyFiltered()) {
             return DropReason.KEY_FILTERED;
         }
-        if (attempt.isTooLargeForAll()) {
+        if (current.isTooLargeForAll()) {
             return DropReason.TOO_LARGE;
         }
         return message.qos() == 0 && !group.roster().hasBlockedMember()
@@ -160,46 +163,47 @@ public final class Dispatcher {
                 : null;
     }
 
-    private @Nullable Brake backlog(
-            Group group, Regime regime, Message message, @Nullable Keep keep) {
-        BacklogLimits limits = regime.settings().backlog();
+    private @Nullable Backpressure backlog(
+            Group group, GroupPolicy policy, Message message, @Nullable MessageRef ref) {
+        BacklogLimits limits = policy.settings().backlog();
         if (message.qos() == 0 && limits.overflow() == Overflow.REJECT_NEW && group.isFull()) {
             group.dropMessage(DropReason.BACKLOG_FULL, meter, message, null, message.topic());
-            port.drop(keep);
+            port.drop(ref);
             return null;
         }
-        if (message.qos() > 0 || (regime.hasLanes() && group.pending(0) == 0)) {
+        if (message.qos() > 0 || (policy.ordersByKey() && group.pending(0) == 0)) {
             // Charged even beyond the budget: it will be acknowledged, or only passes through the
             // owner shard.
-            memory.charge(Pending.cost(message));
-        } else if (!memory.reserve(Pending.cost(message))) {
+            memory.charge(BacklogEntry.cost(message));
+        } else if (!memory.reserve(BacklogEntry.cost(message))) {
             group.dropMessage(DropReason.MEMORY, meter, message, null, message.topic());
-            port.drop(keep);
+            port.drop(ref);
             return null;
         }
-        if (!regime.hasLanes()) {
+        if (!policy.ordersByKey()) {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
-        group.rises(message);
+        group.addPending(message);
 
         boolean slows = limits.overflow() == Overflow.SLOW;
-        Brake brake = group.brake();
-        if (slows && !brake.isSpent() && group.watermarks.isAboveHigh(limits, memory)) {
+        Backpressure backpressure = group.backpressure();
+        if (slows && !backpressure.hasTimedOut() && group.watermarks.isAboveHigh(limits, memory)) {
             // Before the post, so that the owner shard sees it once it has dispatched this message.
-            brake.putOn();
+            backpressure.switchOn();
         }
-        port.enqueue(group, message, keep);
+        port.enqueue(group, message, ref);
         memory.queued();
-        if (brake.isOn()) {
-            return brake;
+        if (backpressure.isOn()) {
+            return backpressure;
         }
-        Brake lane = slows ? laneBrake(group, regime, message) : null;
-        return lane != null && lane.isOn() ? lane : null;
+        Backpressure ofKey = slows ? keyBackpressure(group, policy, message) : null;
+        return ofKey != null && ofKey.isOn() ? ofKey : null;
     }
 
-    private static @Nullable Brake laneBrake(Group group, Regime regime, Message message) {
-        return regime.isKeyed() && group.hasLaneBrakes()
-                ? group.laneBrake(regime.lineOf(message))
+    private static @Nullable Backpressure keyBackpressure(
+            Group group, GroupPolicy policy, Message message) {
+        return policy.locksKeysLocally() && group.hasKeyBackpressure()
+                ? group.keyBackpressure(policy.queueKey(message))
                 : null;
     }
 }

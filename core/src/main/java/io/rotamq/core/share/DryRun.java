@@ -2,9 +2,9 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.strategy.Candidate;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
+import io.rotamq.core.strategy.DispatchResult;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param blocked whether the message would queue behind earlier ones
  * @param drop null unless it would be dropped
  */
-public record DryRun(Verdict verdict, boolean random, boolean blocked, @Nullable DropReason drop) {
+public record DryRun(
+        DispatchResult result, boolean random, boolean blocked, @Nullable DropReason drop) {
     /**
      * Asks the group's strategy without taking credit or moving a cursor; on the group's owner
      * shard.
      */
     public static DryRun of(Group group, Message message) {
-        Claim claim = Claim.dryRun(message);
-        Candidate chosen = group.strategy().forDryRun().choose(group.roster(), message, claim);
-        boolean blocked = group.isReturning() || group.backlog.blocks(message);
+        DispatchAttempt attempt = DispatchAttempt.dryRun(message);
+        Candidate chosen = group.strategy().forDryRun().choose(group.roster(), message, attempt);
+        boolean blocked = group.isPaused() || group.backlog.blocks(message);
         DropReason drop =
-                chosen != null || blocked ? null : Dispatcher.hopeless(group, message, claim);
-        return new DryRun(claim.verdict(), claim.wasRandom(), blocked, drop);
+                chosen != null || blocked ? null : Dispatcher.dropReason(group, message, attempt);
+        return new DryRun(attempt.result(), attempt.wasRandom(), blocked, drop);
     }
 }

@@ -4,7 +4,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.strategy.Elsewhere;
+import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
@@ -39,13 +39,13 @@ public final class Group implements LogSubject {
     private final int owner;
 
     /** Replaced under the monitor when the settings or the owner of the key queues change. */
-    private volatile Regime regime;
+    private volatile GroupPolicy policy;
 
     /** Stands for the other node that owns the key queues, if any. Guarded by the monitor. */
-    private @Nullable Member lanes;
+    private @Nullable Member keyOwner;
 
     /** Null on a standalone node. */
-    private final @Nullable LaneKeeper keeper;
+    private final @Nullable KeyOwnerResolver keyOwnerResolver;
 
     private final String identity;
 
@@ -56,7 +56,7 @@ public final class Group implements LogSubject {
     private volatile boolean ended;
 
     /** The last position given to a local member. Guarded by the group's monitor. */
-    private long places;
+    private long lastPosition;
 
     /** QoS 1 and 2 messages. */
     private final AtomicInteger pending = new AtomicInteger();
@@ -67,17 +67,17 @@ public final class Group implements LogSubject {
     private final AtomicLong pendingBytes = new AtomicLong();
 
     /** Switched on by any shard that finds the backlog above its high-water mark. */
-    private final Brake brake = new Brake();
+    private final Backpressure backpressure = new Backpressure();
 
     /** Created on first use. Written by the owner shard, read by all. */
-    private volatile @Nullable ConcurrentMap<Object, Brake> laneBrakes;
+    private volatile @Nullable ConcurrentMap<Object, Backpressure> keyBackpressures;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
-    /** The number of unmatched calls of {@link #awaitReturns}. */
-    private final AtomicInteger returning = new AtomicInteger();
+    /** The number of unmatched calls of {@link #pauseDispatch}. */
+    private final AtomicInteger pauses = new AtomicInteger();
 
-    private final Losses losses = new Losses();
+    private final DropCounts drops = new DropCounts();
 
     final AtomicReference<Tally.Counts> formerCounts = new AtomicReference<>(Tally.Counts.NONE);
     final Watermarks watermarks = new Watermarks(this);
@@ -87,36 +87,36 @@ public final class Group implements LogSubject {
     final Backlog backlog;
 
     public Group(String shareName, TopicFilter filter, int owner, GroupSettings settings) {
-        this(shareName, filter, owner, Regime.of(settings, null), null);
+        this(shareName, filter, owner, GroupPolicy.of(settings, null), null);
     }
 
     private Group(
             String shareName,
             TopicFilter filter,
             int owner,
-            Regime regime,
-            @Nullable LaneKeeper keeper) {
-        this.keeper = keeper;
+            GroupPolicy policy,
+            @Nullable KeyOwnerResolver keyOwnerResolver) {
+        this.keyOwnerResolver = keyOwnerResolver;
         this.shareName = shareName;
         this.filter = filter;
         this.owner = owner;
-        this.regime = regime;
-        this.backlog = new Backlog(regime);
+        this.policy = policy;
+        this.backlog = new Backlog(policy);
         this.identity = "$share/" + shareName + "/" + filter;
     }
 
     /** Creates a group. In a cluster, {@code keeper} decides which node owns its key queues. */
-    public static Group begin(
+    public static Group create(
             String shareName,
             TopicFilter filter,
             int owner,
             GroupSettings settings,
-            @Nullable LaneKeeper keeper) {
-        Regime first = Regime.of(settings, null);
+            @Nullable KeyOwnerResolver keeper) {
+        GroupPolicy first = GroupPolicy.of(settings, null);
         Group group = new Group(shareName, filter, owner, first, keeper);
-        if (keeper != null && first.hasLanes()) {
-            group.awaitReturns();
-            keeper.attend(group);
+        if (keeper != null && first.ordersByKey()) {
+            group.pauseDispatch();
+            keeper.resolve(group);
         }
         return group;
     }
@@ -135,19 +135,19 @@ public final class Group implements LogSubject {
     }
 
     public GroupSettings settings() {
-        return regime.settings();
+        return policy.settings();
     }
 
     public Roster roster() {
         return roster;
     }
 
-    Regime regime() {
-        return regime;
+    GroupPolicy policy() {
+        return policy;
     }
 
     Strategy strategy() {
-        return regime.strategy();
+        return policy.strategy();
     }
 
     /**
@@ -156,20 +156,21 @@ public final class Group implements LogSubject {
      *
      * @return false if nothing changed
      */
-    public synchronized boolean regroup(GroupSettings settings) {
-        Regime before = regime;
+    public synchronized boolean reconfigure(GroupSettings settings) {
+        GroupPolicy before = policy;
         if (settings.equals(before.settings())) {
             return false;
         }
-        Regime next = before.next(settings, lanes);
-        LaneKeeper asked = next.hasLanes() && !before.hasLanes() ? keeper : null;
-        if (asked != null) {
+        GroupPolicy next = before.next(settings, keyOwner);
+        KeyOwnerResolver resolver =
+                next.ordersByKey() && !before.ordersByKey() ? keyOwnerResolver : null;
+        if (resolver != null) {
             // Nothing is dispatched until it is known which node owns the key queues.
-            awaitReturns();
+            pauseDispatch();
         }
-        follow(next);
-        if (asked != null) {
-            asked.attend(this);
+        switchPolicy(next);
+        if (resolver != null) {
+            resolver.resolve(this);
         }
         return true;
     }
@@ -177,28 +178,28 @@ public final class Group implements LogSubject {
     /**
      * Sets the node that owns the key queues. The caller must request a drain.
      *
-     * @param elsewhere a member that forwards every message to that node; null for this node
+     * @param remote a member that forwards every message to that node; null for this node
      */
-    public synchronized void lanesAt(@Nullable Member elsewhere) {
-        lanes = elsewhere;
-        Regime next = regime.next(regime.settings(), elsewhere);
-        if (!next.choosesLike(regime)) {
-            follow(next);
+    public synchronized void setKeyOwner(@Nullable Member remote) {
+        keyOwner = remote;
+        GroupPolicy next = policy.next(policy.settings(), remote);
+        if (!next.choosesLike(policy)) {
+            switchPolicy(next);
         }
     }
 
     /** Forwards the whole backlog to another node, because this one is shutting down. */
-    public synchronized void evacuateTo(Member backlogElsewhere) {
-        follow(new Regime(regime.settings(), new Elsewhere(backlogElsewhere), backlogElsewhere));
+    public synchronized void handOverTo(Member successor) {
+        switchPolicy(new GroupPolicy(policy.settings(), new ForwardToNode(successor), successor));
     }
 
-    private void follow(Regime next) {
-        Regime before = regime;
+    private void switchPolicy(GroupPolicy next) {
+        GroupPolicy before = policy;
         boolean same = next.choosesLike(before);
         if (!same) {
             next.strategy().rosterChanges(Roster.EMPTY, roster);
         }
-        regime = next;
+        policy = next;
         // The rotation may have changed, and a new roster invalidates the shards' cached hash
         // owners.
         replace(roster.refreshed());
@@ -208,14 +209,14 @@ public final class Group implements LogSubject {
     }
 
     /** Whether the group orders by key, whichever node owns the key queues. */
-    public boolean hasLanes() {
-        return regime.hasLanes();
+    public boolean ordersByKey() {
+        return policy.ordersByKey();
     }
 
     /** The other node that owns the key queues; null if this node does, or there are none. */
-    public @Nullable String laneNode() {
-        Member there = regime.lanes();
-        return there == null ? null : there.recipient().node();
+    public @Nullable String keyOwnerNode() {
+        Member remote = policy.keyOwner();
+        return remote == null ? null : remote.recipient().node();
     }
 
     /** Whether messages may wait for one member though others could take them. */
@@ -227,26 +228,26 @@ public final class Group implements LogSubject {
      * Whether a lost member's messages must be returned before its successor gets newer ones. Key
      * locks make that unnecessary.
      */
-    public boolean hasSuccession() {
-        Regime now = regime;
-        return now.strategy().hasAffinity() && !now.isKeyed();
+    public boolean ordersAcrossMembers() {
+        GroupPolicy now = policy;
+        return now.strategy().hasAffinity() && !now.locksKeysLocally();
     }
 
     /**
-     * Pauses dispatch until a matching {@link GroupOwner#returned}. A session calls this before it
-     * appears offline, so any shard that chooses its successor also sees the pause.
+     * Pauses dispatch until a matching {@link GroupOwner#resumeDispatch}. A session calls this
+     * before it appears offline, so any shard that chooses its successor also sees the pause.
      */
-    public void awaitReturns() {
-        returning.incrementAndGet();
+    public void pauseDispatch() {
+        pauses.incrementAndGet();
     }
 
     /** Ends one pause. Owner shard only. */
-    void returned() {
-        returning.decrementAndGet();
+    void resumeDispatch() {
+        pauses.decrementAndGet();
     }
 
-    boolean isReturning() {
-        return returning.get() > 0;
+    boolean isPaused() {
+        return pauses.get() > 0;
     }
 
     /**
@@ -262,20 +263,20 @@ public final class Group implements LogSubject {
     }
 
     /** Whether a message of this QoS would have to wait behind others. */
-    public boolean waits(int qos) {
-        return (regime.hasLanes() ? pending() : pending(qos)) > 0;
+    public boolean hasPending(int qos) {
+        return (policy.ordersByKey() ? pending() : pending(qos)) > 0;
     }
 
     public long pendingBytes() {
         return pendingBytes.get();
     }
 
-    public void rises(Message message) {
+    public void addPending(Message message) {
         (message.qos() == 0 ? pendingAtMostOnce : pending).incrementAndGet();
         pendingBytes.addAndGet(message.size());
     }
 
-    void falls(Message message) {
+    void removePending(Message message) {
         (message.qos() == 0 ? pendingAtMostOnce : pending).decrementAndGet();
         pendingBytes.addAndGet(-message.size());
     }
@@ -293,44 +294,44 @@ public final class Group implements LogSubject {
 
     /** Whether publishers that feed the group are being slowed. */
     public boolean isBehind() {
-        return brake.isOn();
+        return backpressure.isOn();
     }
 
     /** The back-pressure on all publishers that feed the group. */
-    public Brake brake() {
-        return brake;
+    public Backpressure backpressure() {
+        return backpressure;
     }
 
     /** Whether any routing key has back-pressure. */
-    boolean hasLaneBrakes() {
-        Map<Object, Brake> brakes = laneBrakes;
+    boolean hasKeyBackpressure() {
+        Map<Object, Backpressure> brakes = keyBackpressures;
         return brakes != null && !brakes.isEmpty();
     }
 
     /** The back-pressure of one routing key; null if there is none. */
-    @Nullable Brake laneBrake(Object lane) {
-        Map<Object, Brake> brakes = laneBrakes;
-        return brakes == null ? null : brakes.get(lane);
+    @Nullable Backpressure keyBackpressure(Object key) {
+        Map<Object, Backpressure> brakes = keyBackpressures;
+        return brakes == null ? null : brakes.get(key);
     }
 
     /** Owner shard only. */
-    ConcurrentMap<Object, Brake> laneBrakes() {
-        ConcurrentMap<Object, Brake> brakes = laneBrakes;
+    ConcurrentMap<Object, Backpressure> keyBackpressures() {
+        ConcurrentMap<Object, Backpressure> brakes = keyBackpressures;
         if (brakes == null) {
             brakes = new ConcurrentHashMap<>();
-            laneBrakes = brakes;
+            keyBackpressures = brakes;
         }
         return brakes;
     }
 
     /** Requests a drain; true if the caller must post it, because none is pending. */
-    public boolean requestsDrain() {
+    public boolean requestDrain() {
         backlog.creditReturned = true;
         return !drainRequested.get() && drainRequested.compareAndSet(false, true);
     }
 
     /** Called by the owner shard before it reads the backlog. */
-    public void drainBegins() {
+    public void beginDrain() {
         drainRequested.set(false);
     }
 
@@ -342,22 +343,22 @@ public final class Group implements LogSubject {
     }
 
     /** Whether the member limit allows this client to join. */
-    public synchronized boolean hasPlaceFor(String clientId) {
-        return !isComplete() || others(clientId) < regime.mostMembers();
+    public synchronized boolean acceptsMember(String clientId) {
+        return !isAtMemberLimit() || otherMembers(clientId) < policy.memberLimit();
     }
 
     /** Whether the group has reached its member limit. */
-    public boolean isComplete() {
-        return roster.size() >= regime.mostMembers();
+    public boolean isAtMemberLimit() {
+        return roster.size() >= policy.memberLimit();
     }
 
     /** Adds a local member without checking the member limit. */
     public synchronized void join(Member member) {
-        admit(member, ++places);
+        admit(member, ++lastPosition);
     }
 
     /** Does not count the same client's session on another node, which is about to end. */
-    private int others(String clientId) {
+    private int otherMembers(String clientId) {
         int others = 0;
         for (int i = 0; i < roster.size(); i++) {
             Recipient other = roster.member(i).recipient();
@@ -367,11 +368,11 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Adds a member at the first free position from {@code place} on. The member limit is not
+     * Adds a member at the first free position from {@code position} on. The member limit is not
      * checked, since the member's own node has done that.
      */
-    public synchronized void admit(Member member, long place) {
-        long free = place;
+    public synchronized void admit(Member member, long position) {
+        long free = position;
         while (roster.has(free)) {
             free++;
         }
@@ -395,14 +396,14 @@ public final class Group implements LogSubject {
     /**
      * Locks the routing key of a recovered delivery; null unless this node orders the group by key.
      */
-    public @Nullable Hold restoreHold(Message message) {
-        return backlog.regime().isKeyed()
-                ? backlog.hold(backlog.lineOf(message), this, message)
+    public @Nullable KeyLock restoreLock(Message message) {
+        return backlog.policy().locksKeysLocally()
+                ? backlog.lock(backlog.queueOf(message), this, message)
                 : null;
     }
 
     /** A stand-in for a member that has left but still has deliveries. */
-    public Member former(Recipient recipient, Grant grant) {
+    public Member formerMember(Recipient recipient, Grant grant) {
         Member member = new Member(this, recipient, grant);
         member.leave();
         return member;
@@ -433,10 +434,10 @@ public final class Group implements LogSubject {
     }
 
     /** Replaces the options of a member that has subscribed again. */
-    public synchronized void renew(Member member, Grant grant, KeyFilter keys) {
+    public synchronized void resubscribe(Member member, Grant grant, KeyFilter keys) {
         member.grant(grant);
         member.keys(keys);
-        replace(roster.renewed());
+        replace(roster.restamped());
     }
 
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
@@ -454,7 +455,7 @@ public final class Group implements LogSubject {
 
     /** Counts a dropped message, with its topic or another detail for the log. */
     public void drop(DropReason reason, Meter meter, @Nullable Object detail) {
-        losses.count(reason);
+        drops.count(reason);
         meter.drop(reason, 1, this, detail);
     }
 
@@ -465,7 +466,7 @@ public final class Group implements LogSubject {
             Message message,
             @Nullable String client,
             Object detail) {
-        losses.count(reason);
+        drops.count(reason);
         meter.dropMessage(reason, this, message, client, detail);
     }
 
@@ -479,7 +480,7 @@ public final class Group implements LogSubject {
      * node.
      */
     public void countRefusal(DropReason reason) {
-        losses.count(reason);
+        drops.count(reason);
     }
 
     /** The counts of present and former members, which never decrease; any thread. */
@@ -493,7 +494,7 @@ public final class Group implements LogSubject {
 
     /** The group's approximate current state; any thread. */
     public GroupSnapshot snapshot() {
-        return GroupSnapshot.of(this, losses);
+        return GroupSnapshot.of(this, drops);
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.retry.Failure;
-import io.rotamq.core.share.Placement.Outcome;
+import io.rotamq.core.share.BacklogDispatcher.Outcome;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.ArrayList;
@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupOwner {
     private final GroupPort port;
-    private final Accounts accounts;
-    private final Throttle throttle;
-    private final Placement placement;
+    private final BacklogAccounting accounting;
+    private final BacklogLimiter limiter;
+    private final BacklogDispatcher dispatcher;
     private final RetryScheduler retries;
     private final Meter meter;
-    private final KeyHolds keyHolds = new KeyHolds(this);
-    private final Set<Group> waiting = new LinkedHashSet<>();
+    private final ClusterKeyLocks keyLocks = new ClusterKeyLocks(this);
+    private final Set<Group> groupsWithBacklog = new LinkedHashSet<>();
 
-    public GroupOwner(GroupPort port, Dispatcher dispatcher, Meter meter, MemoryBudget memory) {
+    public GroupOwner(GroupPort port, Dispatcher fastPath, Meter meter, MemoryBudget memory) {
         this.port = port;
-        this.accounts = new Accounts(port, meter, memory);
-        this.throttle = new Throttle(port, accounts, memory);
-        this.placement = new Placement(port, dispatcher, accounts, throttle);
-        this.retries = new RetryScheduler(port, accounts, meter, this::drain);
+        this.accounting = new BacklogAccounting(port, meter, memory);
+        this.limiter = new BacklogLimiter(port, accounting, memory);
+        this.dispatcher = new BacklogDispatcher(port, fastPath, accounting, limiter);
+        this.retries = new RetryScheduler(port, accounting, meter, this::drain);
         this.meter = meter;
     }
 
@@ -46,33 +46,33 @@ public final class GroupOwner {
      * Dispatches or queues a message that could not take the fast path. It is already counted as
      * pending.
      *
-     * @param keep the group's reference to the stored message; null if it is not stored
+     * @param ref the group's reference to the stored message; null if it is not stored
      */
-    public void enqueue(Group group, Message message, @Nullable Keep keep) {
-        Pending pending = Pending.fresh(message, keep);
+    public void enqueue(Group group, Message message, @Nullable MessageRef ref) {
+        BacklogEntry entry = BacklogEntry.fresh(message, ref);
         if (group.hasEnded()) {
-            accounts.discard(group, pending, DropReason.GROUP_ENDED);
+            accounting.discard(group, entry, DropReason.GROUP_ENDED);
             end(group);
             return;
         }
-        Backlog backlog = current(group);
-        Line line = backlog.lineOf(message);
-        if (!line.isFree()) {
-            backlog.add(line, pending);
+        Backlog backlog = currentBacklog(group);
+        BacklogQueue queue = backlog.queueOf(message);
+        if (!queue.isFree()) {
+            backlog.add(queue, entry);
             // Without new credit, every member would be asked in vain.
             if (backlog.creditReturned || group.hasAffinity() || group.isFull()) {
                 backlog.creditReturned = false;
-                serveUnowned(group);
+                dispatchUnassigned(group);
             }
         } else {
-            Outcome outcome = placement.place(group, line, pending);
-            if (outcome == Outcome.GONE) {
-                backlog.close(line);
-                settle(group);
+            Outcome outcome = dispatcher.tryDispatch(group, queue, entry);
+            if (outcome == Outcome.REMOVED) {
+                backlog.close(queue);
+                afterChange(group);
                 return;
             }
-            backlog.add(line, pending);
-            placement.hang(group, line, outcome);
+            backlog.add(queue, entry);
+            dispatcher.park(group, queue, outcome);
         }
         if (meter.tracer().watches(message, null)) {
             meter.tracer()
@@ -81,92 +81,92 @@ public final class GroupOwner {
                     .group(group.toString())
                     .record();
         }
-        if (backlog.regime().hasLanes()) {
+        if (backlog.policy().ordersByKey()) {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
-        bound(group, line);
+        enforceLimits(group, queue);
     }
 
     /**
      * Requeues messages that a member did not complete, ahead of the others. They are already
      * counted as pending.
      */
-    public void takeBack(Group group, List<Pending> returned) {
+    public void requeue(Group group, List<BacklogEntry> returned) {
         meter.add(Counter.SHARED_REDISPATCHED, returned.size());
-        Backlog backlog = current(group);
-        IndexedHeap<Line> ready = new IndexedHeap<>(Line.Index.READY);
-        for (Pending pending : returned) {
-            Failure failure = pending.failure();
+        Backlog backlog = currentBacklog(group);
+        IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
+        for (BacklogEntry entry : returned) {
+            Failure failure = entry.failure();
             if (failure != null) {
-                retries.schedule(group, pending, failure);
+                retries.schedule(group, entry, failure);
                 list(group);
                 continue;
             }
-            backlog.returned(pending);
-            if (pending.isOpen()) {
-                Line line = backlog.lineOf(pending.message());
-                backlog.addReturned(line, pending);
-                backlog.hang(line, ready);
+            backlog.returned(entry);
+            if (entry.isOpen()) {
+                BacklogQueue queue = backlog.queueOf(entry.message());
+                backlog.addReturned(queue, entry);
+                backlog.park(queue, ready);
             } else {
                 // The offering member has already resumed it, so no drop is counted.
-                accounts.discard(group, pending, DropReason.EXPIRED);
+                accounting.discard(group, entry, DropReason.EXPIRED);
             }
         }
         if (group.hasEnded()) {
             end(group);
             return;
         }
-        placement.serve(group, ready);
+        dispatcher.dispatch(group, ready);
         list(group);
-        throttle.bound(group);
-        settle(group);
+        limiter.enforceLimits(group);
+        afterChange(group);
     }
 
     /**
      * Releases a key lock if that needs no dispatch. Otherwise returns false, and the caller must
-     * call {@link #release} later: the next message might go to the very session that is calling.
+     * call {@link #unlock} later: the next message might go to the very session that is calling.
      */
-    public boolean releases(Hold hold) {
-        Line line = hold.line;
-        if (line != null && !line.isEmpty() && !placement.isPlacing(line)) {
+    public boolean tryUnlock(KeyLock keyLock) {
+        BacklogQueue queue = keyLock.queue;
+        if (queue != null && !queue.isEmpty() && !dispatcher.isDispatching(queue)) {
             return false;
         }
-        letGo(hold);
+        removeLock(keyLock);
         return true;
     }
 
     /** The operations on key locks that span nodes. */
-    public KeyHolds keyHolds() {
-        return keyHolds;
+    public ClusterKeyLocks keyLocks() {
+        return keyLocks;
     }
 
     /** Whether a dispatch is in progress, so that calls which may dispatch must be deferred. */
     public boolean isBusy() {
-        return placement.isBusy();
+        return dispatcher.isBusy();
     }
 
     /** Releases the key lock of an ended delivery, and dispatches the key's next message. */
-    public void release(Hold hold) {
-        Group group = hold.group();
-        Line line = letGo(hold);
+    public void unlock(KeyLock keyLock) {
+        Group group = keyLock.group();
+        BacklogQueue queue = removeLock(keyLock);
         if (group.hasEnded()) {
             return;
         }
-        current(group);
-        if (line != null && group.backlog.has(line)) {
-            placement.serve(group, line);
-            settle(group);
+        currentBacklog(group);
+        if (queue != null && group.backlog.has(queue)) {
+            dispatcher.dispatch(group, queue);
+            afterChange(group);
         }
     }
 
-    private @Nullable Line letGo(Hold hold) {
-        accounts.over(hold);
-        Backlog backlog = hold.group().backlog;
-        Line line = backlog.release(hold);
-        if (line != null) {
-            backlog.close(line);
+    private @Nullable BacklogQueue removeLock(KeyLock keyLock) {
+        accounting.unlock(keyLock);
+        Backlog backlog = keyLock.group().backlog;
+        BacklogQueue queue = backlog.unlock(keyLock);
+        if (queue != null) {
+            backlog.close(queue);
         }
-        return line;
+        return queue;
     }
 
     /** Tries to dispatch every queue, after the members or their credit have changed. */
@@ -175,14 +175,14 @@ public final class GroupOwner {
             end(group);
             return;
         }
-        Backlog backlog = current(group);
-        placement.serve(group, backlog.ready());
-        settle(group);
+        Backlog backlog = currentBacklog(group);
+        dispatcher.dispatch(group, backlog.ready());
+        afterChange(group);
     }
 
-    /** Ends a pause begun by {@link Group#awaitReturns}, and dispatches again. */
-    public void returned(Group group) {
-        group.returned();
+    /** Ends a pause begun by {@link Group#pauseDispatch}, and dispatches again. */
+    public void resumeDispatch(Group group) {
+        group.resumeDispatch();
         drain(group);
     }
 
@@ -190,34 +190,34 @@ public final class GroupOwner {
      * A member has credit again: dispatches the queues that wait for it, then those that wait for
      * any member.
      */
-    public void serve(Member member) {
+    public void dispatchTo(Member member) {
         Group group = member.group();
         if (group.hasEnded()) {
             end(group);
             return;
         }
-        current(group);
-        placement.serve(group, member.lines());
-        serveUnowned(group);
-        settle(group);
+        currentBacklog(group);
+        dispatcher.dispatch(group, member.waitList());
+        dispatchUnassigned(group);
+        afterChange(group);
     }
 
-    private void serveUnowned(Group group) {
-        placement.serve(group, group.backlog.unowned(true));
-        placement.serve(group, group.backlog.unowned(false));
+    private void dispatchUnassigned(Group group) {
+        dispatcher.dispatch(group, group.backlog.unassigned(true));
+        dispatcher.dispatch(group, group.backlog.unassigned(false));
     }
 
     /** The last member has left: drops the backlog. */
     public void end(Group group) {
         Backlog backlog = group.backlog;
-        for (Line line = backlog.oldest(); line != null; line = backlog.oldest()) {
-            Pending pending = backlog.poll(line);
-            if (pending != null) {
-                accounts.discard(group, pending, DropReason.GROUP_ENDED);
+        for (BacklogQueue queue = backlog.oldest(); queue != null; queue = backlog.oldest()) {
+            BacklogEntry entry = backlog.poll(queue);
+            if (entry != null) {
+                accounting.discard(group, entry, DropReason.GROUP_ENDED);
             }
         }
-        throttle.releaseLanes(group);
-        settle(group);
+        limiter.releaseAllKeys(group);
+        afterChange(group);
     }
 
     /**
@@ -227,17 +227,18 @@ public final class GroupOwner {
      * @return whether queued messages remain
      */
     public boolean discard(Group group, int limit) {
-        Backlog backlog = current(group);
+        Backlog backlog = currentBacklog(group);
         for (int i = 0; i < limit && !backlog.isEmpty(); i++) {
-            Line line = Objects.requireNonNull(backlog.oldest());
-            accounts.discard(group, Objects.requireNonNull(backlog.poll(line)), DropReason.PURGED);
-            throttle.relieve(group, line);
+            BacklogQueue queue = Objects.requireNonNull(backlog.oldest());
+            accounting.discard(
+                    group, Objects.requireNonNull(backlog.poll(queue)), DropReason.PURGED);
+            limiter.releaseIfDrained(group, queue);
         }
         if (backlog.isEmpty()) {
             retries.discard(group);
         }
-        serveUnowned(group);
-        settle(group);
+        dispatchUnassigned(group);
+        afterChange(group);
         return !backlog.isEmpty();
     }
 
@@ -246,84 +247,84 @@ public final class GroupOwner {
      * time limit.
      */
     public void tick() {
-        for (Group group : new ArrayList<>(waiting)) {
+        for (Group group : new ArrayList<>(groupsWithBacklog)) {
             retries.tick(group);
             purge(group);
-            throttle.tick(group);
-            settle(group);
+            limiter.tick(group);
+            afterChange(group);
         }
     }
 
     /** Reports the message memory that each backlog holds. */
     public void measure(LongConsumer sizes) {
-        waiting.forEach(group -> sizes.accept(group.quota.held()));
+        groupsWithBacklog.forEach(group -> sizes.accept(group.quota.held()));
     }
 
     /** Applies the overflow policy of each backlog that holds more than {@code share} bytes. */
     public void trim(long share) {
-        for (Group group : waiting()) {
-            throttle.trim(group, share);
-            settle(group);
+        for (Group group : groupsWithBacklog()) {
+            limiter.trim(group, share);
+            afterChange(group);
         }
     }
 
     /** The node is shutting down: delayed messages rejoin their backlogs, to be handed over. */
     public void endRetryDelays() {
         retries.stop();
-        waiting().forEach(retries::tick);
+        groupsWithBacklog().forEach(retries::tick);
     }
 
     /** The groups of this shard that have a backlog. */
-    public List<Group> waiting() {
-        return List.copyOf(waiting);
+    public List<Group> groupsWithBacklog() {
+        return List.copyOf(groupsWithBacklog);
     }
 
     /** The group's backlog, rebuilt first if the policy has changed. */
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
-    Backlog current(Group group) {
+    Backlog currentBacklog(Group group) {
         Backlog backlog = group.backlog;
-        Regime regime = group.regime();
-        if (backlog.regime() != regime) {
-            throttle.releaseLanes(group);
-            if (backlog.follow(regime)) {
-                placement.serve(group, backlog.ready());
+        GroupPolicy policy = group.policy();
+        if (backlog.policy() != policy) {
+            limiter.releaseAllKeys(group);
+            if (backlog.switchPolicy(policy)) {
+                dispatcher.dispatch(group, backlog.ready());
             }
         }
         return backlog;
     }
 
-    private void bound(Group group, Line line) {
+    private void enforceLimits(Group group, BacklogQueue queue) {
         list(group);
-        throttle.bound(group);
-        if (group.backlog.regime().isKeyed()) {
-            throttle.boundLane(group, line);
+        limiter.enforceLimits(group);
+        if (group.backlog.policy().locksKeysLocally()) {
+            limiter.enforceKeyLimits(group, queue);
         }
-        settle(group);
+        afterChange(group);
     }
 
     /** Removes expired entries, and those that the offering member has resumed. */
     private void purge(Group group) {
         Backlog backlog = group.backlog;
-        for (Line line : backlog.all()) {
-            for (Pending dead : backlog.purge(line, port.now())) {
-                accounts.discard(group, dead, DropReason.EXPIRED);
+        for (BacklogQueue queue : backlog.all()) {
+            for (BacklogEntry dead : backlog.purge(queue, port.now())) {
+                accounting.discard(group, dead, DropReason.EXPIRED);
             }
-            throttle.relieve(group, line);
+            limiter.releaseIfDrained(group, queue);
         }
     }
 
     private void list(Group group) {
         if (!group.backlog.listed) {
             group.backlog.listed = true;
-            waiting.add(group);
+            groupsWithBacklog.add(group);
         }
     }
 
-    private void settle(Group group) {
+    private void afterChange(Group group) {
         if (group.backlog.listed && group.backlog.isEmpty() && group.backlog.retrying() == 0) {
             group.backlog.listed = false;
-            waiting.remove(group);
+            groupsWithBacklog.remove(group);
         }
-        throttle.relieve(group);
+        limiter.releaseIfDrained(group);
     }
 }

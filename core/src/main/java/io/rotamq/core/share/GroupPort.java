@@ -1,8 +1,8 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
@@ -16,28 +16,29 @@ public interface GroupPort {
      * Posts a message to the member's shard, behind everything posted there before.
      *
      * @param grant the member's grant when it was chosen
-     * @param epoch the window epoch of the claimed credit, or {@link Claim#KEPT}
-     * @param hold the lock on its routing key; null if there is none
-     * @param keep its reference to the stored message; null if it is not stored
+     * @param epoch the window epoch of the claimed credit, or {@link
+     *     DispatchAttempt#QUEUED_OFFLINE}
+     * @param keyLock the lock on its routing key; null if there is none
+     * @param ref its reference to the stored message; null if it is not stored
      */
     void deliver(
             Member member,
             Grant grant,
             Message message,
             long epoch,
-            @Nullable Hold hold,
-            @Nullable Keep keep);
+            @Nullable KeyLock keyLock,
+            @Nullable MessageRef ref);
 
     /** Returns the credit that was claimed for a message which is not sent after all. */
     void unclaim(Member member, long epoch);
 
     /** Deletes the store reference of a message that was dropped or completed. */
-    default void drop(@Nullable Keep keep) {}
+    default void drop(@Nullable MessageRef ref) {}
 
     /**
      * Tells the node that owns the group's key queues that a local delivery has released its key.
      */
-    default void freed(Group group, long identity) {}
+    default void reportUnlocked(Group group, long identity) {}
 
     /** Where the shard publishes dead letters; by default they have no subscribers. */
     default DeadLetterSink deadLetters() {
@@ -45,11 +46,11 @@ public interface GroupPort {
     }
 
     /** Posts a message to the group's owner shard, for its backlog. */
-    void enqueue(Group group, Message message, @Nullable Keep keep);
+    void enqueue(Group group, Message message, @Nullable MessageRef ref);
 
     /** Tells the session that offered a delivery that another member has taken it. */
-    void taken(Offer offer);
+    void offerTaken(RedeliveryOffer offer);
 
     /** Tells every shard to resume the publishers that this back-pressure slowed. */
-    void relieved(Brake brake);
+    void backpressureReleased(Backpressure backpressure);
 }

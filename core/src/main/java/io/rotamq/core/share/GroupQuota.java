@@ -68,7 +68,7 @@ final class GroupQuota {
     boolean dropsOldest() {
         Overflow overflow = group.settings().backlog().overflow();
         return overflow == Overflow.DROP_OLDEST
-                || (overflow == Overflow.SLOW && group.brake().isSpent());
+                || (overflow == Overflow.SLOW && group.backpressure().hasTimedOut());
     }
 
     private boolean exceeds(int percent, int floorFraction, MemoryBudget memory) {
@@ -78,7 +78,7 @@ final class GroupQuota {
     }
 
     long held() {
-        return group.pendingBytes() + (long) Pending.ENTRY * group.pending();
+        return group.pendingBytes() + (long) BacklogEntry.ENTRY * group.pending();
     }
 
     private boolean isOnline() {

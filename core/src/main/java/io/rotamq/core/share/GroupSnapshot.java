@@ -2,8 +2,8 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.strategy.Attachment;
 import io.rotamq.core.strategy.Candidate;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
@@ -116,7 +116,7 @@ public record GroupSnapshot(
         return sum;
     }
 
-    static GroupSnapshot of(Group group, Losses losses) {
+    static GroupSnapshot of(Group group, DropCounts drops) {
         Roster roster = group.roster();
         List<MemberSnapshot> members = new ArrayList<>(roster.size());
         for (int i = 0; i < roster.size(); i++) {
@@ -133,38 +133,38 @@ public record GroupSnapshot(
                 next == null ? null : next.recipient().clientId(),
                 waiting(group),
                 members,
-                losses.byReason());
+                drops.byReason());
     }
 
     private static Waiting waiting(Group group) {
         return new Waiting(
                 group.pending(),
                 group.pendingBytes(),
-                group.backlog.lines(),
-                group.backlog.longestLine(),
-                group.backlog.held(),
+                group.backlog.queues(),
+                group.backlog.longestQueue(),
+                group.backlog.lockCount(),
                 group.isBehind(),
-                group.brake().isSpent(),
+                group.backpressure().hasTimedOut(),
                 group.backlog.retrying());
     }
 
     private static MemberSnapshot member(Member member) {
         Recipient recipient = member.recipient();
-        Attachment attachment = recipient.attachment();
+        ConnectionDetails details = recipient.connectionDetails();
         Window window = recipient.window();
         return new MemberSnapshot(
                 recipient.clientId(),
                 recipient.node(),
                 recipient.shard(),
                 member.grant().qos(),
-                member.keepsTurn(),
+                member.queuesWhileOffline(),
                 member.keys().globs(),
-                attachment == null
+                details == null
                         ? null
                         : new ConnectionSnapshot(
-                                attachment.remoteAddress(),
-                                attachment.window(),
-                                Math.max(0, attachment.window() - window.free()),
+                                details.remoteAddress(),
+                                details.window(),
+                                Math.max(0, details.window() - window.free()),
                                 window.peek() == Window.BLOCKED),
                 member.tally().counts());
     }

@@ -5,7 +5,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Candidate;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
@@ -22,7 +22,7 @@ public final class Member extends Candidate {
     private volatile long joined;
 
     /** The wait list of the backlog queues that wait for this member. Owner shard only. */
-    private @Nullable IndexedHeap<Line> lines;
+    private @Nullable IndexedHeap<BacklogQueue> waitList;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
@@ -56,11 +56,11 @@ public final class Member extends Candidate {
     }
 
     /** The wait list of the backlog queues that wait for this member. Owner shard only. */
-    IndexedHeap<Line> lines() {
-        IndexedHeap<Line> waiting = lines;
+    IndexedHeap<BacklogQueue> waitList() {
+        IndexedHeap<BacklogQueue> waiting = waitList;
         if (waiting == null) {
-            waiting = new IndexedHeap<>(Line.Index.READY);
-            lines = waiting;
+            waiting = new IndexedHeap<>(BacklogQueue.Index.READY);
+            waitList = waiting;
         }
         return waiting;
     }
@@ -69,24 +69,24 @@ public final class Member extends Candidate {
      * Backlog messages that wait for room in this member's window; the group's owner shard only.
      */
     public long backlog() {
-        return lines == null ? 0 : lines.sum(Line::size);
+        return waitList == null ? 0 : waitList.sum(BacklogQueue::size);
     }
 
     @Override
-    public boolean isAwaitedBefore(Claim.Queued line) {
-        IndexedHeap<Line> waiting = lines;
-        return waiting != null && !waiting.isEmpty() && !line.waitsIn(waiting);
+    public boolean isAwaitedBefore(DispatchAttempt.SourceQueue queue) {
+        IndexedHeap<BacklogQueue> waiting = waitList;
+        return waiting != null && !waiting.isEmpty() && !queue.waitsIn(waiting);
     }
 
     /**
      * Requests a drain of its wait list; true if the caller must post it, because none is pending.
      */
-    public boolean requestsDrain() {
+    public boolean requestDrain() {
         return !drainRequested.get() && drainRequested.compareAndSet(false, true);
     }
 
     /** Called by the owner shard before it reads the wait list. */
-    public void drainBegins() {
+    public void beginDrain() {
         drainRequested.set(false);
     }
 
@@ -101,12 +101,12 @@ public final class Member extends Candidate {
     }
 
     @Override
-    public boolean keepsTurn() {
-        return mayBeKeptFor() && recipient().isPersistent();
+    public boolean queuesWhileOffline() {
+        return groupQueuesOffline() && recipient().isPersistent();
     }
 
     /** Whether the group's policy queues messages for offline members. */
-    public boolean mayBeKeptFor() {
+    public boolean groupQueuesOffline() {
         return group.settings().offlineMembers() == OfflineMembers.KEEP;
     }
 

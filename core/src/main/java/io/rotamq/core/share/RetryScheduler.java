@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
 final class RetryScheduler {
     /** A failed message, until its next attempt or until its dead letter is committed. */
     static final class Retry {
-        final Pending pending;
+        final BacklogEntry entry;
 
         /** The queue that waits for it, if order requires that. */
-        @Nullable Line blocked;
+        @Nullable BacklogQueue blocked;
 
         private final Failure failure;
         private final long failedAt;
         private boolean publishing;
 
-        private Retry(Pending pending, Failure failure, long failedAt) {
-            this.pending = pending;
+        private Retry(BacklogEntry entry, Failure failure, long failedAt) {
+            this.entry = entry;
             this.failure = failure;
             this.failedAt = failedAt;
         }
     }
 
     private final GroupPort port;
-    private final Accounts accounts;
+    private final BacklogAccounting accounting;
     private final Meter meter;
     private final Consumer<Group> drain;
     private boolean stopping;
@@ -45,25 +45,26 @@ final class RetryScheduler {
     /**
      * @param drain dispatches a group's backlog after one of its retries has ended
      */
-    RetryScheduler(GroupPort port, Accounts accounts, Meter meter, Consumer<Group> drain) {
+    RetryScheduler(
+            GroupPort port, BacklogAccounting accounting, Meter meter, Consumer<Group> drain) {
         this.port = port;
-        this.accounts = accounts;
+        this.accounting = accounting;
         this.meter = meter;
         this.drain = drain;
     }
 
-    void schedule(Group group, Pending pending, Failure failure) {
+    void schedule(Group group, BacklogEntry entry, Failure failure) {
         if (!group.settings().retry().isExhausted(failure.attempts())) {
             meter.count(Counter.SHARED_RETRIES_DELAYED);
         }
-        group.backlog.addRetry(new Retry(pending.withFailure(null), failure, port.now()));
+        group.backlog.addRetry(new Retry(entry.withFailure(null), failure, port.now()));
     }
 
     /** Drops the delayed messages; one that is being dead-lettered completes. */
     void discard(Group group) {
         for (Retry retry : group.backlog.retries()) {
             if (!retry.publishing) {
-                group.drop(DropReason.PURGED, meter, retry.pending.message().topic());
+                group.drop(DropReason.PURGED, meter, retry.entry.message().topic());
                 remove(group, retry);
             }
         }
@@ -102,19 +103,19 @@ final class RetryScheduler {
      */
     private static void requeue(Group group, Retry retry) {
         Backlog backlog = group.backlog;
-        Pending pending = retry.pending;
+        BacklogEntry entry = retry.entry;
         backlog.removeRetry(retry);
-        backlog.returned(pending);
-        Line line = backlog.lineOf(pending.message());
-        if (group.hasAffinity() || pending.hold() != null) {
-            backlog.addReturned(line, pending);
+        backlog.returned(entry);
+        BacklogQueue queue = backlog.queueOf(entry.message());
+        if (group.hasAffinity() || entry.keyLock() != null) {
+            backlog.addReturned(queue, entry);
         } else {
-            backlog.add(line, pending);
+            backlog.add(queue, entry);
         }
     }
 
     private void giveUp(Group group, Retry retry, @Nullable TopicName topic) {
-        Message message = retry.pending.message();
+        Message message = retry.entry.message();
         DeadLetter letter =
                 new DeadLetter(
                         message.publish(),
@@ -145,19 +146,19 @@ final class RetryScheduler {
         group.dropMessage(
                 DropReason.MAX_ATTEMPTS,
                 meter,
-                retry.pending.message(),
+                retry.entry.message(),
                 null,
-                why + "; topic " + retry.pending.message().topic());
+                why + "; topic " + retry.entry.message().topic());
         remove(group, retry);
     }
 
     private void remove(Group group, Retry retry) {
-        Pending pending = retry.pending;
+        BacklogEntry entry = retry.entry;
         group.backlog.removeRetry(retry);
-        group.backlog.returned(pending);
-        port.drop(pending.keep());
-        accounts.taken(pending);
-        accounts.left(group, pending);
+        group.backlog.returned(entry);
+        port.drop(entry.ref());
+        accounting.endPreviousDelivery(entry);
+        accounting.dequeued(group, entry);
         drain.accept(group);
     }
 }

@@ -11,12 +11,12 @@ public abstract class Candidate implements Ranked {
     private final Window window;
     private final long hash;
     private volatile Grant grant;
-    private volatile KeyFilter keys = KeyFilter.EVERY_KEY;
+    private volatile KeyFilter keys = KeyFilter.ALL_KEYS;
 
     /** Set by the group before the member is visible to other shards. */
     private long place;
 
-    private volatile long since = Long.MAX_VALUE;
+    private volatile long onlineSince = Long.MAX_VALUE;
 
     protected Candidate(Recipient recipient, Grant grant) {
         this.recipient = recipient;
@@ -68,13 +68,13 @@ public abstract class Candidate implements Ranked {
      * The registry revision at which it last came online, on which all nodes agree; {@code
      * Long.MAX_VALUE} until that is known.
      */
-    public final long since() {
-        return since;
+    public final long onlineSince() {
+        return onlineSince;
     }
 
     /** Sets that revision. The group must then publish a new roster. */
-    public final void since(long revision) {
-        since = revision;
+    public final void onlineSince(long revision) {
+        onlineSince = revision;
     }
 
     /** The 64-bit hash of its client identifier, for {@link Rendezvous}. */
@@ -86,15 +86,15 @@ public abstract class Candidate implements Ranked {
      * Whether it stays in the rotation, and has messages queued for it, while its client is
      * offline.
      */
-    public abstract boolean keepsTurn();
+    public abstract boolean queuesWhileOffline();
 
     /**
      * Whether other backlog queues wait for this member and so have priority over this one. Owner
      * shard only.
      */
-    public abstract boolean isAwaitedBefore(Claim.Queued line);
+    public abstract boolean isAwaitedBefore(DispatchAttempt.SourceQueue queue);
 
     final boolean isInRotation() {
-        return recipient.isOnline() || keepsTurn();
+        return recipient.isOnline() || queuesWhileOffline();
     }
 }

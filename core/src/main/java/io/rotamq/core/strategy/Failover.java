@@ -1,6 +1,6 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.core.strategy.Claim.Answer;
+import io.rotamq.core.strategy.DispatchAttempt.Answer;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -22,79 +22,79 @@ final class Failover implements Strategy {
     private final AtomicLong active = new AtomicLong();
 
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        if (roster.turns() == 0) {
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        if (roster.rotationSize() == 0) {
             return null;
         }
         long place = active.get();
-        int turn = Math.max(0, roster.find(place, 0));
-        Candidate member = roster.turn(turn);
-        Answer answer = claim.asksOwner(member);
-        if (answer == Answer.CANNOT) {
-            return next(roster, turn, claim);
+        int index = Math.max(0, roster.find(place, 0));
+        Candidate member = roster.inRotation(index);
+        Answer answer = attempt.tryOwner(member);
+        if (answer == Answer.UNAVAILABLE) {
+            return next(roster, index, attempt);
         }
-        return answer == Answer.TAKES ? member : null;
+        return answer == Answer.ACCEPTED ? member : null;
     }
 
     /**
      * The most senior other member that can take the message. It becomes active only if the active
      * member is gone, not if the message was merely too large for that one.
      */
-    private @Nullable Candidate next(Roster roster, int asked, Claim claim) {
-        boolean lost = claim.hasLost(roster.turn(asked));
-        long place = roster.turn(asked).place();
-        for (int turn : eldestFirst(roster)) {
-            Candidate member = roster.turn(turn);
-            if (turn == asked) {
+    private @Nullable Candidate next(Roster roster, int tried, DispatchAttempt attempt) {
+        boolean lost = attempt.isGone(roster.inRotation(tried));
+        long place = roster.inRotation(tried).place();
+        for (int index : bySeniority(roster)) {
+            Candidate member = roster.inRotation(index);
+            if (index == tried) {
                 continue;
             }
-            Answer answer = claim.asksOwner(member);
-            if (answer == Answer.TAKES && lost && !claim.isDryRun()) {
+            Answer answer = attempt.tryOwner(member);
+            if (answer == Answer.ACCEPTED && lost && !attempt.isDryRun()) {
                 active.compareAndSet(place, member.place());
             }
-            if (answer != Answer.CANNOT) {
-                return answer == Answer.TAKES ? member : null;
+            if (answer != Answer.UNAVAILABLE) {
+                return answer == Answer.ACCEPTED ? member : null;
             }
         }
         return null;
     }
 
-    private static int[] eldestFirst(Roster roster) {
-        IntStream turns = IntStream.range(0, roster.turns());
-        if (!isSpread(roster)) {
+    private static int[] bySeniority(Roster roster) {
+        IntStream turns = IntStream.range(0, roster.rotationSize());
+        if (!spansNodes(roster)) {
             return turns.toArray();
         }
         return turns.boxed()
-                .sorted(Comparator.comparing(roster::turn, Failover::byAge))
+                .sorted(Comparator.comparing(roster::inRotation, Failover::compareSeniority))
                 .mapToInt(Integer::intValue)
                 .toArray();
     }
 
     /** Ties are broken by client identifier, so that all nodes agree. */
-    private static int byAge(Candidate a, Candidate b) {
-        int earlier = Long.compare(a.since(), b.since());
+    private static int compareSeniority(Candidate a, Candidate b) {
+        int earlier = Long.compare(a.onlineSince(), b.onlineSince());
         return earlier != 0
                 ? earlier
                 : a.recipient().clientId().compareTo(b.recipient().clientId());
     }
 
     /** Whether other nodes have members, and so must agree on the active one. */
-    private static boolean isSpread(Roster roster) {
-        return roster.locals() < roster.turns();
+    private static boolean spansNodes(Roster roster) {
+        return roster.localRotationSize() < roster.rotationSize();
     }
 
     @Override
     public @Nullable Candidate next(Roster roster) {
-        int turn = roster.find(active.get(), 0);
-        return turn < 0 ? null : roster.turn(turn);
+        int index = roster.find(active.get(), 0);
+        return index < 0 ? null : roster.inRotation(index);
     }
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        if (isSpread(to)) {
-            active.set(to.turn(eldestFirst(to)[0]).place());
+        if (spansNodes(to)) {
+            active.set(to.inRotation(bySeniority(to)[0]).place());
         } else if (to.find(active.get(), 0) < 0) {
-            active.set(to.turns() == 0 ? 0 : to.turn(0).place());
+            active.set(to.rotationSize() == 0 ? 0 : to.inRotation(0).place());
         }
     }
 

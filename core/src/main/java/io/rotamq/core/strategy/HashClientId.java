@@ -6,26 +6,26 @@ import org.jspecify.annotations.Nullable;
  * Chooses the member by {@link Rendezvous} hashing of the publisher's client identifier. Each
  * publisher caches its own result, so the number of publishers does not affect the cost.
  */
-final class HashClientId extends PerPublisher {
+final class HashClientId extends PerPublisherStrategy {
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
         Publisher publisher = message.publisher();
-        Bookmark bookmark = publisher.bookmark(this);
+        PublisherCursor cursor = publisher.cursor(this);
         long hash = publisher.hash();
-        int turn = bookmark.turn(roster.stamp());
-        if (turn < 0) {
-            turn = Rendezvous.heaviest(roster, hash, Rendezvous.Suitable.EVERYBODY);
-            if (turn < 0) {
+        int index = cursor.rotationIndex(roster.stamp());
+        if (index < 0) {
+            index = Rendezvous.heaviest(roster, hash, Rendezvous.Eligibility.ALL);
+            if (index < 0) {
                 return null;
             }
-            bookmark.set(roster.stamp(), turn);
+            cursor.set(roster.stamp(), index);
         }
-        return Rendezvous.ask(roster, turn, hash, Rendezvous.Suitable.EVERYBODY, claim);
+        return Rendezvous.tryOwner(roster, index, hash, Rendezvous.Eligibility.ALL, attempt);
     }
 
     /** Messages of one client identifier keep their order. */
     @Override
-    public Object line(Message message) {
+    public Object queueKey(Message message) {
         return message.publisher().clientId();
     }
 

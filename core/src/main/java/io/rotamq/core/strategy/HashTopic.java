@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the member by {@link Rendezvous} hashing of the topic. */
 final class HashTopic implements Strategy {
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
         long hash = Rendezvous.hash(message.topic());
-        return Rendezvous.choose(roster, hash, Rendezvous.Suitable.EVERYBODY, claim);
+        return Rendezvous.choose(roster, hash, Rendezvous.Eligibility.ALL, attempt);
     }
 
     /** Messages of one topic keep their order. */
     @Override
-    public Object line(Message message) {
+    public Object queueKey(Message message) {
         return message.topic();
     }
 

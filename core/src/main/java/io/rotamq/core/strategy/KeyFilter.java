@@ -8,7 +8,7 @@ import java.util.List;
  */
 public final class KeyFilter {
     /** For a member that sets no key filter. */
-    public static final KeyFilter EVERY_KEY = new KeyFilter(List.of());
+    public static final KeyFilter ALL_KEYS = new KeyFilter(List.of());
 
     private final List<String> globs;
 
@@ -19,7 +19,7 @@ public final class KeyFilter {
     /** Accepts the keys that match any of the globs, or all keys if there are none. */
     public static KeyFilter of(List<String> globs) {
         return globs.isEmpty() || globs.contains("*")
-                ? EVERY_KEY
+                ? ALL_KEYS
                 : new KeyFilter(List.copyOf(globs));
     }
 
@@ -37,7 +37,7 @@ public final class KeyFilter {
         return size;
     }
 
-    boolean takesEveryKey() {
+    boolean acceptsAllKeys() {
         return globs.isEmpty();
     }
 
@@ -65,13 +65,13 @@ public final class KeyFilter {
                 resumed = at;
             } else if (i < glob.length() && glob.charAt(i) == '?') {
                 i++;
-                at = behind(key, at);
+                at = nextIndex(key, at);
             } else if (i < glob.length() && glob.charAt(i) == key.charAt(at)) {
                 i++;
                 at++;
             } else if (star >= 0) {
                 i = star + 1;
-                resumed = behind(key, resumed);
+                resumed = nextIndex(key, resumed);
                 at = resumed;
             } else {
                 return false;
@@ -84,7 +84,7 @@ public final class KeyFilter {
     }
 
     /** The index after one character, which may be two UTF-16 units. */
-    private static int behind(String key, int at) {
+    private static int nextIndex(String key, int at) {
         return at + Character.charCount(key.codePointAt(at));
     }
 

@@ -17,11 +17,11 @@ final class KeyShared implements Strategy {
     }
 
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        Key key = keys.of(message);
-        Candidate member = Rendezvous.choose(roster, key.hash(), key, claim);
-        if (member == null && claim.passedOver() == 0) {
-            examine(roster, key, claim);
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        MessageKey key = keys.of(message);
+        Candidate member = Rendezvous.choose(roster, key.hash(), key, attempt);
+        if (member == null && attempt.skippedCount() == 0) {
+            explainNoOwner(roster, key, attempt);
         }
         return member;
     }
@@ -30,23 +30,23 @@ final class KeyShared implements Strategy {
      * Records why no member is eligible: none accepts the key, or those that do subscribed at QoS
      * 0.
      */
-    private static void examine(Roster roster, Key key, Claim claim) {
-        boolean wanted = roster.turns() == 0;
-        for (int i = 0; i < roster.turns(); i++) {
-            Candidate member = roster.turn(i);
-            if (key.isWantedBy(member)) {
+    private static void explainNoOwner(Roster roster, MessageKey key, DispatchAttempt attempt) {
+        boolean wanted = roster.rotationSize() == 0;
+        for (int i = 0; i < roster.rotationSize(); i++) {
+            Candidate member = roster.inRotation(i);
+            if (key.isAcceptedBy(member)) {
                 wanted = true;
-                claim.passOver(member, PassOver.QOS_TOO_LOW);
+                attempt.skip(member, SkipReason.QOS_TOO_LOW);
             }
         }
         if (!wanted) {
-            claim.keyFiltered();
+            attempt.keyFiltered();
         }
     }
 
     /** Messages of one routing key keep their order. */
     @Override
-    public Object line(Message message) {
+    public Object queueKey(Message message) {
         return keys.of(message).text();
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It does not compare all members for each message. The next in the rotation is chosen if it has
  * as much credit as the winner of the latest comparison. Otherwise the next few are compared with
- * the best member that was seen earlier but not chosen. With up to {@link #LOOKS} members the
+ * the best member that was seen earlier but not chosen. With up to {@link #SAMPLE_SIZE} members the
  * choice is exact, apart from acknowledgements within the current round. In a larger group a
  * lagging member is not chosen, and one that has become free is found within one round.
  *
@@ -17,50 +17,50 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeastInflight implements Strategy {
     /** The number of members compared at once. */
-    static final int LOOKS = 8;
+    static final int SAMPLE_SIZE = 8;
 
-    private static final int TURN_BITS = 24;
-    private static final int TURN = (1 << TURN_BITS) - 1;
+    private static final int INDEX_BITS = 24;
+    private static final int INDEX_MASK = (1 << INDEX_BITS) - 1;
 
     /** The largest possible Receive Maximum. */
-    private static final int MOST = 0xFFFF;
+    private static final int MAXIMUM_CREDIT = 0xFFFF;
 
     /**
      * Packs three fields, from the lowest bits up: the next rotation index, the index of the best
      * known member, and the credit that others are compared with.
      */
-    private final AtomicLong known = new AtomicLong(word(MOST, 0, 0));
+    private final AtomicLong state = new AtomicLong(word(MAXIMUM_CREDIT, 0, 0));
 
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        int size = roster.turns();
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        int size = roster.rotationSize();
         if (size == 0) {
             return null;
         }
-        long word = known.getOpaque();
-        int cursor = (int) word & TURN;
-        int turn = cursor < size ? cursor : 0;
-        int room = room(roster, turn);
-        if (room > 0 && room >= word >>> 2 * TURN_BITS) {
-            known.setOpaque(word(room, turn, turn + 1));
+        long word = state.getOpaque();
+        int cursor = (int) word & INDEX_MASK;
+        int index = cursor < size ? cursor : 0;
+        int room = room(roster, index);
+        if (room > 0 && room >= word >>> 2 * INDEX_BITS) {
+            state.setOpaque(word(room, index, index + 1));
         } else {
-            turn = freest(roster, turn, room, (int) (word >>> TURN_BITS) & TURN);
+            index = mostCredit(roster, index, room, (int) (word >>> INDEX_BITS) & INDEX_MASK);
         }
-        Candidate member = roster.turn(turn);
-        return claim.asks(member) ? member : anybody(roster, turn, claim);
+        Candidate member = roster.inRotation(index);
+        return attempt.tryMember(member) ? member : tryOthers(roster, index, attempt);
     }
 
     /**
      * The member with the most credit among the next few from {@code start} and the remembered one.
      */
-    private int freest(Roster roster, int start, int roomAtStart, int remembered) {
-        int size = roster.turns();
+    private int mostCredit(Roster roster, int start, int roomAtStart, int remembered) {
+        int size = roster.rotationSize();
         int chosen = start;
         int most = roomAtStart;
         int second = start;
         int runnerUp = -1;
         int at = start;
-        for (int i = Math.min(size, LOOKS); i > 1; i--) {
+        for (int i = Math.min(size, SAMPLE_SIZE); i > 1; i--) {
             at = at + 1 < size ? at + 1 : 0;
             int room = room(roster, at);
             if (room > most) {
@@ -82,24 +82,25 @@ final class LeastInflight implements Strategy {
             most = room;
             cursor = at + 1;
         }
-        known.setOpaque(word(most, most > runnerUp ? chosen : second, cursor));
+        state.setOpaque(word(most, most > runnerUp ? chosen : second, cursor));
         return chosen;
     }
 
     private static long word(int room, int best, int cursor) {
-        return (long) room << 2 * TURN_BITS | (long) best << TURN_BITS | cursor;
+        return (long) room << 2 * INDEX_BITS | (long) best << INDEX_BITS | cursor;
     }
 
-    private static int room(Roster roster, int turn) {
-        return Math.min(roster.turn(turn).window().room(), MOST);
+    private static int room(Roster roster, int index) {
+        return Math.min(roster.inRotation(index).window().room(), MAXIMUM_CREDIT);
     }
 
     /** Tries all other members in rotation order. */
-    private static @Nullable Candidate anybody(Roster roster, int asked, Claim claim) {
-        int size = roster.turns();
+    private static @Nullable Candidate tryOthers(
+            Roster roster, int tried, DispatchAttempt attempt) {
+        int size = roster.rotationSize();
         for (int i = 1; i < size; i++) {
-            Candidate member = roster.turn((asked + i) % size);
-            if (claim.asks(member)) {
+            Candidate member = roster.inRotation((tried + i) % size);
+            if (attempt.tryMember(member)) {
                 return member;
             }
         }
@@ -114,7 +115,7 @@ final class LeastInflight implements Strategy {
     @Override
     public Strategy forDryRun() {
         LeastInflight copy = new LeastInflight();
-        copy.known.set(known.get());
+        copy.state.set(state.get());
         return copy;
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.durable.Content;
-import io.rotamq.core.durable.Stored;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.trace.TracedMessage;
 import io.rotamq.mqtt.Publish;
@@ -24,20 +24,20 @@ public final class Message implements TracedMessage {
     private static final AtomicIntegerFieldUpdater<Message> HOLDERS =
             AtomicIntegerFieldUpdater.newUpdater(Message.class, "holders");
 
-    private static final AtomicReferenceFieldUpdater<Message, @Nullable Stored> STORED =
-            AtomicReferenceFieldUpdater.newUpdater(Message.class, Stored.class, "stored");
+    private static final AtomicReferenceFieldUpdater<Message, @Nullable StoredMessage> STORED =
+            AtomicReferenceFieldUpdater.newUpdater(Message.class, StoredMessage.class, "stored");
 
     private final Publish publish;
     private final Publisher publisher;
     private final long arrival;
 
     /** Its identity in a cluster. */
-    private final long origin;
+    private final long identity;
 
     /**
      * Its arrival time by the core's clock; negative if that was long before the process started.
      */
-    private final long since;
+    private final long arrivedAt;
 
     private final long deadline;
 
@@ -48,10 +48,10 @@ public final class Message implements TracedMessage {
     private volatile int holders;
 
     /** Set while a store record refers to it, or is about to. */
-    private volatile @Nullable Stored stored;
+    private volatile @Nullable StoredMessage stored;
 
     /** Caches the routing key last extracted. Shards may race, since they compute equal keys. */
-    private @Nullable Key key;
+    private @Nullable MessageKey key;
 
     /**
      * @param arrival its arrival number: strictly increasing on each shard, and ordered by time
@@ -71,8 +71,8 @@ public final class Message implements TracedMessage {
         this.publish = publish;
         this.publisher = publisher;
         this.arrival = arrival;
-        this.origin = identity;
-        this.since = now;
+        this.identity = identity;
+        this.arrivedAt = now;
         long expiry = publish.messageExpiry();
         this.deadline = expiry < 0 ? NEVER : now + expiry * 1_000;
     }
@@ -81,14 +81,14 @@ public final class Message implements TracedMessage {
             Publish publish,
             Publisher publisher,
             long arrival,
-            long origin,
-            long since,
+            long identity,
+            long arrivedAt,
             long deadline) {
-        this.origin = origin;
+        this.identity = identity;
         this.publish = publish;
         this.publisher = publisher;
         this.arrival = arrival;
-        this.since = since;
+        this.arrivedAt = arrivedAt;
         this.deadline = deadline;
     }
 
@@ -122,7 +122,7 @@ public final class Message implements TracedMessage {
      *
      * @param remaining milliseconds until it expires; negative if it never does
      */
-    public static Message carried(
+    public static Message forwarded(
             Publish publish,
             Publisher publisher,
             long arrival,
@@ -135,7 +135,7 @@ public final class Message implements TracedMessage {
 
     /** Identifies it across all nodes of a cluster; 0 on a standalone node. */
     public long identity() {
-        return origin;
+        return identity;
     }
 
     /** Milliseconds until it expires; -1 if it never does. */
@@ -150,16 +150,16 @@ public final class Message implements TracedMessage {
                 publish,
                 publisher.clientId(),
                 arrival,
-                Math.max(0, since + offset),
+                Math.max(0, arrivedAt + offset),
                 deadline == NEVER ? NEVER : Math.max(0, deadline + offset));
     }
 
-    public @Nullable Stored stored() {
+    public @Nullable StoredMessage stored() {
         return stored;
     }
 
     /** Replaces its store entry by compare-and-set; false if another shard did so first. */
-    public boolean store(@Nullable Stored before, Stored after) {
+    public boolean store(@Nullable StoredMessage before, StoredMessage after) {
         return STORED.compareAndSet(this, before, after);
     }
 
@@ -191,8 +191,8 @@ public final class Message implements TracedMessage {
      */
     @Override
     public long traceId() {
-        if (origin != 0) {
-            return Rendezvous.mix(origin);
+        if (identity != 0) {
+            return Rendezvous.mix(identity);
         }
         long content = 31L * topic().hashCode() + Arrays.hashCode(publish.properties());
         return Rendezvous.mix(Rendezvous.mix(arrival) + publisher.hash() + content);
@@ -204,7 +204,7 @@ public final class Message implements TracedMessage {
 
     /** Milliseconds since it arrived, including broker downtime. */
     public long age(long now) {
-        return now - since;
+        return now - arrivedAt;
     }
 
     /** Whether it has a Message Expiry Interval; without one the clock need not be read. */
@@ -226,20 +226,20 @@ public final class Message implements TracedMessage {
     }
 
     /** Adds a holder; true for the first, which must charge the message to the memory budget. */
-    public boolean hold() {
+    public boolean addHolder() {
         return HOLDERS.getAndIncrement(this) == 0;
     }
 
     /** Removes a holder; true for the last, which must release the charge. */
-    public boolean letGo() {
+    public boolean removeHolder() {
         return HOLDERS.decrementAndGet(this) == 0;
     }
 
-    @Nullable Key key() {
+    @Nullable MessageKey key() {
         return key;
     }
 
-    void key(Key found) {
+    void key(MessageKey found) {
         key = found;
     }
 

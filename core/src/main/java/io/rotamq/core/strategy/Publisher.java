@@ -17,15 +17,15 @@ public final class Publisher {
     private final String clientId;
     private final long hash;
     private final @Nullable String node;
-    private final ConcurrentMap<Strategy, Bookmark> bookmarks = new ConcurrentHashMap<>(2);
+    private final ConcurrentMap<Strategy, PublisherCursor> cursors = new ConcurrentHashMap<>(2);
 
     /** The cursor used last, since most publishers feed one group. Races are harmless. */
-    private @Nullable Bookmark latest;
+    private @Nullable PublisherCursor latest;
 
     /**
      * The number of cursors at which those of retired strategies are removed. Races are harmless.
      */
-    private int crowded = 64;
+    private int cleanupThreshold = 64;
 
     public Publisher(String clientId) {
         this(clientId, null);
@@ -55,29 +55,29 @@ public final class Publisher {
 
     /** This publisher's cursor for a group's strategy, created if necessary. */
     @SuppressWarnings("ReferenceEquality") // each instance has its own state
-    Bookmark bookmark(Strategy strategy) {
-        Bookmark last = latest;
+    PublisherCursor cursor(Strategy strategy) {
+        PublisherCursor last = latest;
         if (last != null && last.strategy() == strategy) {
             return last;
         }
-        Bookmark known = bookmarks.get(strategy);
+        PublisherCursor known = cursors.get(strategy);
         if (known == null) {
-            known = newBookmark(strategy);
+            known = newCursor(strategy);
         }
         latest = known;
         return known;
     }
 
     /** The number of its cursors; for tests. */
-    int bookmarks() {
-        return bookmarks.size();
+    int cursors() {
+        return cursors.size();
     }
 
-    private Bookmark newBookmark(Strategy strategy) {
-        if (bookmarks.size() >= crowded) {
-            bookmarks.keySet().removeIf(Strategy::hasRetired);
-            crowded = Math.max(64, 2 * bookmarks.size());
+    private PublisherCursor newCursor(Strategy strategy) {
+        if (cursors.size() >= cleanupThreshold) {
+            cursors.keySet().removeIf(Strategy::hasRetired);
+            cleanupThreshold = Math.max(64, 2 * cursors.size());
         }
-        return bookmarks.computeIfAbsent(strategy, Bookmark::new);
+        return cursors.computeIfAbsent(strategy, PublisherCursor::new);
     }
 }

@@ -29,7 +29,7 @@ public interface Recipient {
     boolean isOnline();
 
     /** The current connection; null while the client is offline. */
-    default @Nullable Attachment attachment() {
+    default @Nullable ConnectionDetails connectionDetails() {
         return null;
     }
 

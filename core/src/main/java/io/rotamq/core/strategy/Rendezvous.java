@@ -1,6 +1,6 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.core.strategy.Claim.Answer;
+import io.rotamq.core.strategy.DispatchAttempt.Answer;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -20,51 +20,53 @@ public final class Rendezvous {
     private Rendezvous() {}
 
     /** Selects the members that may own a hash. */
-    interface Suitable {
-        Suitable EVERYBODY = member -> true;
+    interface Eligibility {
+        Eligibility ALL = member -> true;
 
-        boolean suits(Candidate member);
+        boolean isEligible(Candidate member);
     }
 
     /** The hash's owner, or its fallback, if that member takes the message; else null. */
-    static @Nullable Candidate choose(Roster roster, long hash, Suitable suitable, Claim claim) {
-        int turn = owner(roster, hash, suitable, claim);
-        return turn < 0 ? null : ask(roster, turn, hash, suitable, claim);
+    static @Nullable Candidate choose(
+            Roster roster, long hash, Eligibility eligible, DispatchAttempt attempt) {
+        int index = owner(roster, hash, eligible, attempt);
+        return index < 0 ? null : tryOwner(roster, index, hash, eligible, attempt);
     }
 
     /** Tries the owner at the given rotation index, and the fallbacks if it is unavailable. */
-    static @Nullable Candidate ask(
-            Roster roster, int turn, long hash, Suitable suitable, Claim claim) {
-        Candidate owner = roster.turn(turn);
-        Answer answer = claim.asksOwner(owner);
-        if (answer == Answer.CANNOT) {
-            return next(roster, hash, suitable, turn, claim);
+    static @Nullable Candidate tryOwner(
+            Roster roster, int index, long hash, Eligibility eligible, DispatchAttempt attempt) {
+        Candidate owner = roster.inRotation(index);
+        Answer answer = attempt.tryOwner(owner);
+        if (answer == Answer.UNAVAILABLE) {
+            return tryFallbacks(roster, hash, eligible, index, attempt);
         }
-        return answer == Answer.TAKES ? owner : null;
+        return answer == Answer.ACCEPTED ? owner : null;
     }
 
     @SuppressWarnings("ReferenceEquality") // ALL is a singleton
-    private static int owner(Roster roster, long hash, Suitable suitable, Claim claim) {
-        Owners known = claim.owners();
+    private static int owner(
+            Roster roster, long hash, Eligibility eligible, DispatchAttempt attempt) {
+        HashOwnerCache known = attempt.hashOwners();
         // During a strategy change, shards choose by key and by plain hash from the same roster.
         // Their owners differ, so they need separate cache entries.
-        long entry = suitable == Suitable.EVERYBODY ? hash : ~hash;
-        int turn = known.get(roster.stamp(), entry);
-        if (turn == Owners.UNKNOWN) {
-            turn = heaviest(roster, hash, suitable);
-            known.put(roster.stamp(), entry, turn);
+        long entry = eligible == Eligibility.ALL ? hash : ~hash;
+        int index = known.get(roster.stamp(), entry);
+        if (index == HashOwnerCache.UNKNOWN) {
+            index = heaviest(roster, hash, eligible);
+            known.put(roster.stamp(), entry, index);
         }
-        return turn;
+        return index;
     }
 
     /** The owner's rotation index; negative if no member is eligible. */
-    static int heaviest(Roster roster, long hash, Suitable suitable) {
+    static int heaviest(Roster roster, long hash, Eligibility eligible) {
         long[] members = roster.hashes();
-        int heaviest = Owners.NOBODY;
+        int heaviest = HashOwnerCache.NO_OWNER;
         long most = Long.MIN_VALUE;
         for (int i = 0; i < members.length; i++) {
             long weight = weight(hash, members[i]);
-            if (weight > most && suitable.suits(roster.turn(i))) {
+            if (weight > most && eligible.isEligible(roster.inRotation(i))) {
                 heaviest = i;
                 most = weight;
             }
@@ -73,16 +75,16 @@ public final class Rendezvous {
     }
 
     /** Tries the other members in order of weight. This is rare, so it can afford a sort. */
-    private static @Nullable Candidate next(
-            Roster roster, long hash, Suitable suitable, int owner, Claim claim) {
-        for (int turn : heaviestFirst(roster, hash)) {
-            Candidate member = roster.turn(turn);
-            if (turn == owner || !suitable.suits(member)) {
+    private static @Nullable Candidate tryFallbacks(
+            Roster roster, long hash, Eligibility eligible, int owner, DispatchAttempt attempt) {
+        for (int index : heaviestFirst(roster, hash)) {
+            Candidate member = roster.inRotation(index);
+            if (index == owner || !eligible.isEligible(member)) {
                 continue;
             }
-            Answer answer = claim.asksOwner(member);
-            if (answer != Answer.CANNOT) {
-                return answer == Answer.TAKES ? member : null;
+            Answer answer = attempt.tryOwner(member);
+            if (answer != Answer.UNAVAILABLE) {
+                return answer == Answer.ACCEPTED ? member : null;
             }
         }
         return null;

@@ -33,8 +33,8 @@ public final class Roster {
 
     /** This roster with a new member, at its join position. */
     public Roster with(Candidate member) {
-        Ranks<Candidate> turns = member.isInRotation() ? rotation.with(member) : rotation;
-        return new Roster(members.with(member), turns);
+        Ranks<Candidate> next = member.isInRotation() ? rotation.with(member) : rotation;
+        return new Roster(members.with(member), next);
     }
 
     public Roster without(Candidate member) {
@@ -42,42 +42,42 @@ public final class Roster {
         if (at < 0) {
             return this;
         }
-        int turn = rotation.find(member.place());
-        return new Roster(members.without(at), turn < 0 ? rotation : rotation.without(turn));
+        int index = rotation.find(member.place());
+        return new Roster(members.without(at), index < 0 ? rotation : rotation.without(index));
     }
 
     /**
      * This roster with the member added to or removed from the rotation, as its state now requires.
      */
     public Roster refreshed(Candidate member) {
-        int turn = rotation.find(member.place());
+        int index = rotation.find(member.place());
         boolean inRotation = member.isInRotation();
-        if (turn >= 0 == inRotation || members.find(member.place()) < 0) {
+        if (index >= 0 == inRotation || members.find(member.place()) < 0) {
             return this;
         }
-        return new Roster(members, inRotation ? rotation.with(member) : rotation.without(turn));
+        return new Roster(members, inRotation ? rotation.with(member) : rotation.without(index));
     }
 
     /** This roster with its rotation recomputed. */
     public Roster refreshed() {
-        List<Candidate> turns = new ArrayList<>();
+        List<Candidate> next = new ArrayList<>();
         members.forEach(
                 member -> {
                     if (member.isInRotation()) {
-                        turns.add(member);
+                        next.add(member);
                     }
                 });
-        return new Roster(members, Ranks.of(turns));
+        return new Roster(members, Ranks.of(next));
     }
 
     /** A copy with a new stamp, for when a member's grant or key filter has changed. */
-    public Roster renewed() {
+    public Roster restamped() {
         return new Roster(members, rotation);
     }
 
     /** Whether a member has this join position. */
-    public boolean has(long place) {
-        return members.find(place) >= 0;
+    public boolean has(long position) {
+        return members.find(position) >= 0;
     }
 
     /** Whether the group has no member, online or offline. */
@@ -93,12 +93,12 @@ public final class Roster {
      * The number of members in the rotation: the connected ones, and offline ones that get messages
      * queued.
      */
-    public int turns() {
+    public int rotationSize() {
         return rotation.size();
     }
 
     /** The number of local members in the rotation; they come first. */
-    public int locals() {
+    public int localRotationSize() {
         int size = rotation.size();
         if (size == 0 || rotation.get(size - 1).place() < ELSEWHERE) {
             return size;
@@ -106,7 +106,7 @@ public final class Roster {
         return -1 - rotation.find(ELSEWHERE);
     }
 
-    public Candidate turn(int index) {
+    public Candidate inRotation(int index) {
         return rotation.get(index);
     }
 
@@ -120,10 +120,10 @@ public final class Roster {
      *
      * @param hint the index to check first
      */
-    int find(long place, int hint) {
-        return hint < rotation.size() && rotation.get(hint).place() == place
+    int find(long position, int hint) {
+        return hint < rotation.size() && rotation.get(hint).place() == position
                 ? hint
-                : rotation.find(place);
+                : rotation.find(position);
     }
 
     /** Unique among the rosters of all groups, so it can key cached results. */
@@ -133,15 +133,15 @@ public final class Roster {
 
     /** The members' hashes by rotation index. The caller must not modify the array. */
     long[] hashes() {
-        long[] made = hashes;
-        if (made == null) {
-            made = new long[rotation.size()];
-            for (int i = 0; i < made.length; i++) {
-                made[i] = rotation.get(i).hash();
+        long[] built = hashes;
+        if (built == null) {
+            built = new long[rotation.size()];
+            for (int i = 0; i < built.length; i++) {
+                built[i] = rotation.get(i).hash();
             }
-            hashes = made;
+            hashes = built;
         }
-        return made;
+        return built;
     }
 
     /** Whether any connected member is blocked by a full socket. */

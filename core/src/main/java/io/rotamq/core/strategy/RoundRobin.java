@@ -6,22 +6,22 @@ import org.jspecify.annotations.Nullable;
  * Round robin with one cursor per publisher, which starts at a random member. The cursor moves past
  * the member that took the last message, and is discarded with the publisher's connection.
  */
-final class RoundRobin extends PerPublisher {
+final class RoundRobin extends PerPublisherStrategy {
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        int size = roster.turns();
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        int size = roster.rotationSize();
         if (size == 0) {
             return null;
         }
-        Bookmark bookmark = message.publisher().bookmark(this);
-        long before = bookmark.read();
-        int start = before == 0 ? claim.chance().below(size) : behind(bookmark, before, roster);
+        PublisherCursor cursor = message.publisher().cursor(this);
+        long before = cursor.read();
+        int start = before == 0 ? attempt.random().nextInt(size) : after(cursor, before, roster);
         for (int i = 0; i < size; i++) {
-            int turn = start + i < size ? start + i : start + i - size;
-            Candidate member = roster.turn(turn);
-            if (claim.asks(member)) {
-                if (!claim.isDryRun()) {
-                    bookmark.move(before, member, turn);
+            int index = start + i < size ? start + i : start + i - size;
+            Candidate member = roster.inRotation(index);
+            if (attempt.tryMember(member)) {
+                if (!attempt.isDryRun()) {
+                    cursor.move(before, member, index);
                 }
                 return member;
             }
@@ -29,9 +29,9 @@ final class RoundRobin extends PerPublisher {
         return null;
     }
 
-    private static int behind(Bookmark bookmark, long word, Roster roster) {
-        int last = bookmark.turn(word, roster);
+    private static int after(PublisherCursor cursor, long word, Roster roster) {
+        int last = cursor.rotationIndex(word, roster);
         int next = last >= 0 ? last + 1 : -1 - last;
-        return next < roster.turns() ? next : 0;
+        return next < roster.rotationSize() ? next : 0;
     }
 }

@@ -18,18 +18,18 @@ final class RoundRobinPerGroup implements Strategy {
     private final AtomicInteger cursor = new AtomicInteger(UNUSED);
 
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        int size = roster.turns();
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        int size = roster.rotationSize();
         if (size == 0) {
             return null;
         }
         int start = take(size);
         for (int i = 0; i < size; i++) {
-            int turn = (start + i) % size;
-            Candidate member = roster.turn(turn);
-            if (claim.asks(member)) {
+            int index = (start + i) % size;
+            Candidate member = roster.inRotation(index);
+            if (attempt.tryMember(member)) {
                 if (i > 0) {
-                    cursor.compareAndSet(next(start, size), next(turn, size));
+                    cursor.compareAndSet(next(start, size), next(index, size));
                 }
                 return member;
             }
@@ -40,8 +40,8 @@ final class RoundRobinPerGroup implements Strategy {
 
     @Override
     public @Nullable Candidate next(Roster roster) {
-        int size = roster.turns();
-        return size == 0 ? null : roster.turn((int) cursor() % size);
+        int size = roster.rotationSize();
+        return size == 0 ? null : roster.inRotation((int) cursor() % size);
     }
 
     @Override
@@ -52,8 +52,8 @@ final class RoundRobinPerGroup implements Strategy {
     /** Keeps the cursor on the same member or, if that has left, on its successor. */
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        int size = from.turns();
-        if (size == 0 || to.turns() == 0) {
+        int size = from.rotationSize();
+        if (size == 0 || to.rotationSize() == 0) {
             cursor.set(UNUSED);
             return;
         }
@@ -62,23 +62,23 @@ final class RoundRobinPerGroup implements Strategy {
             return;
         }
         int at = used % size;
-        int found = to.find(from.turn(at).place(), at);
-        int turn = found >= 0 ? found : -1 - found;
-        cursor.set(turn < to.turns() ? turn : 0);
+        int found = to.find(from.inRotation(at).place(), at);
+        int index = found >= 0 ? found : -1 - found;
+        cursor.set(index < to.rotationSize() ? index : 0);
     }
 
     private int take(int size) {
         while (true) {
             int at = cursor.get();
-            int turn = at >= 0 && at < size ? at : 0;
-            if (cursor.compareAndSet(at, next(turn, size))) {
-                return turn;
+            int index = at >= 0 && at < size ? at : 0;
+            if (cursor.compareAndSet(at, next(index, size))) {
+                return index;
             }
         }
     }
 
-    private static int next(int turn, int size) {
-        return turn + 1 < size ? turn + 1 : 0;
+    private static int next(int index, int size) {
+        return index + 1 < size ? index + 1 : 0;
     }
 
     @Override

@@ -27,12 +27,12 @@ public final class RoutingKeys {
 
     /** The message's key, or its publisher's client identifier if the rule finds none. */
     @SuppressWarnings("ReferenceEquality") // an equal rule only repeats the extraction
-    Key of(Message message) {
-        Key known = message.key();
+    MessageKey of(Message message) {
+        MessageKey known = message.key();
         if (known != null && known.rule() == rule) {
             return known;
         }
-        Key key = find(message);
+        MessageKey key = find(message);
         message.key(key);
         return key;
     }
@@ -42,7 +42,7 @@ public final class RoutingKeys {
         return of(message).text();
     }
 
-    private Key find(Message message) {
+    private MessageKey find(Message message) {
         String text =
                 switch (rule) {
                     case RoutingKey.ClientId() -> null;
@@ -54,8 +54,8 @@ public final class RoutingKeys {
                 };
         Publisher publisher = message.publisher();
         return text == null
-                ? Key.of(rule, publisher.clientId(), publisher.hash())
-                : Key.of(rule, text, Rendezvous.hash(text));
+                ? MessageKey.of(rule, publisher.clientId(), publisher.hash())
+                : MessageKey.of(rule, text, Rendezvous.hash(text));
     }
 
     private static @Nullable String level(String topic, int level) {
@@ -81,21 +81,22 @@ public final class RoutingKeys {
                 at++;
                 continue;
             }
-            int behind = behind(properties, at);
+            int fieldEnd = endOfField(properties, at);
             if (id == USER_PROPERTY) {
-                int end = behind(properties, behind);
-                if (Arrays.equals(properties, at + LENGTH, behind, name, 0, name.length)) {
-                    return new String(properties, behind + LENGTH, end - behind - LENGTH, UTF_8);
+                int end = endOfField(properties, fieldEnd);
+                if (Arrays.equals(properties, at + LENGTH, fieldEnd, name, 0, name.length)) {
+                    return new String(
+                            properties, fieldEnd + LENGTH, end - fieldEnd - LENGTH, UTF_8);
                 }
-                behind = end;
+                fieldEnd = end;
             }
-            at = behind;
+            at = fieldEnd;
         }
         return null;
     }
 
     /** The index after a string or binary field, which has a two-byte length prefix. */
-    private static int behind(byte[] properties, int at) {
+    private static int endOfField(byte[] properties, int at) {
         return at
                 + LENGTH
                 + (Byte.toUnsignedInt(properties[at]) << Byte.SIZE
@@ -103,7 +104,7 @@ public final class RoutingKeys {
     }
 
     /** Whether the member's key filters accept the message. */
-    public boolean isWantedBy(Candidate member, Message message) {
-        return of(message).isWantedBy(member);
+    public boolean isAcceptedBy(Candidate member, Message message) {
+        return of(message).isAcceptedBy(member);
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.strategy.Claim.Answer;
+import io.rotamq.core.strategy.DispatchAttempt.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * messages wait while the member is full. A message that is too large for the member, or cannot be
  * queued while it is offline, goes to another without changing the assignment.
  */
-final class Sticky extends PerPublisher {
+final class Sticky extends PerPublisherStrategy {
     private final InitialPick pick;
 
     Sticky(InitialPick pick) {
@@ -17,46 +17,46 @@ final class Sticky extends PerPublisher {
     }
 
     @Override
-    public @Nullable Candidate choose(Roster roster, Message message, Claim claim) {
-        if (roster.turns() == 0) {
+    public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
+        if (roster.rotationSize() == 0) {
             return null;
         }
-        Bookmark bookmark = message.publisher().bookmark(this);
-        long before = bookmark.read();
-        int own = before == 0 ? -1 : bookmark.turn(before, roster);
+        PublisherCursor cursor = message.publisher().cursor(this);
+        long before = cursor.read();
+        int own = before == 0 ? -1 : cursor.rotationIndex(before, roster);
         if (own < 0) {
-            return pick(roster, message, claim, bookmark, before, -1);
+            return pick(roster, message, attempt, cursor, before, -1);
         }
-        Candidate member = roster.turn(own);
-        Answer answer = claim.asksOwner(member);
-        if (answer == Answer.CANNOT) {
-            return pick(roster, message, claim, bookmark, before, own);
+        Candidate member = roster.inRotation(own);
+        Answer answer = attempt.tryOwner(member);
+        if (answer == Answer.UNAVAILABLE) {
+            return pick(roster, message, attempt, cursor, before, own);
         }
-        return answer == Answer.TAKES ? member : null;
+        return answer == Answer.ACCEPTED ? member : null;
     }
 
     /** Messages of one client keep their order, also those of its next connection. */
     @Override
-    public Object line(Message message) {
+    public Object queueKey(Message message) {
         return message.publisher().clientId();
     }
 
-    /** Tries all members except {@code asked}, in the order that the initial pick defines. */
+    /** Tries all members except {@code tried}, in the order that the initial pick defines. */
     private @Nullable Candidate pick(
             Roster roster,
             Message message,
-            Claim claim,
-            Bookmark bookmark,
+            DispatchAttempt attempt,
+            PublisherCursor cursor,
             long before,
-            int asked) {
-        boolean stays = asked >= 0 && !claim.hasLost(roster.turn(asked));
-        Order order = order(roster, message, claim);
-        for (int i = 0; i < roster.turns(); i++) {
-            int turn = order.turn(i);
-            Candidate member = roster.turn(turn);
-            if (turn != asked && claim.asks(member)) {
-                if (!stays && !claim.isDryRun()) {
-                    bookmark.move(before, member, turn);
+            int tried) {
+        boolean stays = tried >= 0 && !attempt.isGone(roster.inRotation(tried));
+        Order order = order(roster, message, attempt);
+        for (int i = 0; i < roster.rotationSize(); i++) {
+            int index = order.indexAt(i);
+            Candidate member = roster.inRotation(index);
+            if (index != tried && attempt.tryMember(member)) {
+                if (!stays && !attempt.isDryRun()) {
+                    cursor.move(before, member, index);
                 }
                 return member;
             }
@@ -65,26 +65,26 @@ final class Sticky extends PerPublisher {
     }
 
     private interface Order {
-        int turn(int index);
+        int indexAt(int attempt);
     }
 
-    private Order order(Roster roster, Message message, Claim claim) {
+    private Order order(Roster roster, Message message, DispatchAttempt attempt) {
         return switch (pick) {
-            case RANDOM -> inTurn(0, roster.turns(), claim);
+            case RANDOM -> fromRandomStart(0, roster.rotationSize(), attempt);
             case LOCAL -> {
-                int locals = roster.locals();
-                Order here = inTurn(0, locals, claim);
-                Order elsewhere = inTurn(locals, roster.turns(), claim);
-                yield i -> i < locals ? here.turn(i) : elsewhere.turn(i - locals);
+                int locals = roster.localRotationSize();
+                Order local = fromRandomStart(0, locals, attempt);
+                Order remote = fromRandomStart(locals, roster.rotationSize(), attempt);
+                yield i -> i < locals ? local.indexAt(i) : remote.indexAt(i - locals);
             }
             case HASH_CLIENTID -> heaviestFirst(roster, message.publisher().hash());
             case HASH_TOPIC -> heaviestFirst(roster, Rendezvous.hash(message.topic()));
         };
     }
 
-    private static Order inTurn(int from, int to, Claim claim) {
+    private static Order fromRandomStart(int from, int to, DispatchAttempt attempt) {
         int size = to - from;
-        int start = size == 0 ? 0 : claim.chance().below(size);
+        int start = size == 0 ? 0 : attempt.random().nextInt(size);
         return i -> from + (start + i) % size;
     }
 

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Strategy {
     /**
-     * Tries members of the roster through {@code claim}, each at most once, until one takes the
+     * Tries members of the roster through {@code attempt}, each at most once, until one takes the
      * message.
      *
      * @return the member that took it; null if none can now
      */
-    @Nullable Candidate choose(Roster roster, Message message, Claim claim);
+    @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt);
 
     /**
      * The key of the message's backlog queue. Messages with equal keys keep their order, and others
      * may overtake them. A strategy without affinity uses one queue.
      */
-    default Object line(Message message) {
+    default Object queueKey(Message message) {
         return Strategy.class;
     }
 
@@ -39,7 +39,8 @@ public interface Strategy {
     }
 
     /**
-     * The instance for a {@linkplain Claim#dryRun dry run}: a copy, if choosing moves its cursor.
+     * The instance for a {@linkplain DispatchAttempt#dryRun dry run}: a copy, if choosing moves its
+     * cursor.
      */
     default Strategy forDryRun() {
         return this;
@@ -62,8 +63,8 @@ public interface Strategy {
         return switch (choice.strategy()) {
             case ROUND_ROBIN_PER_GROUP -> new RoundRobinPerGroup();
             case ROUND_ROBIN -> new RoundRobin();
-            case RANDOM -> new Uniform(false);
-            case LOCAL -> new Uniform(true);
+            case RANDOM -> new RandomChoice(false);
+            case LOCAL -> new RandomChoice(true);
             case STICKY -> new Sticky(choice.initialPick());
             case HASH_CLIENTID -> new HashClientId();
             case HASH_TOPIC -> new HashTopic();

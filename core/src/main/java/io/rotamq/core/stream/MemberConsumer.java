@@ -5,7 +5,7 @@ import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.DeliveryListener;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -38,7 +38,7 @@ public final class MemberConsumer implements StreamConsumer {
 
     /** How many deliveries the client may have unanswered. */
     public int windowSize() {
-        Attachment attachment = session.attachment();
+        ConnectionDetails attachment = session.connectionDetails();
         return attachment == null ? 0 : attachment.window();
     }
 

@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.session.Routes;
+import io.rotamq.core.route.Routes;
 
 /** What streams need from the node. Any thread. */
 public interface StreamHost {

@@ -15,8 +15,8 @@ class JournalTest {
     private final Journal journal = new Journal(store, shard);
     private final List<String> told = new ArrayList<>();
 
-    private static final class Shard implements Journal.Home {
-        private final Queue<Journal.Flight> landed = new ArrayDeque<>();
+    private static final class Shard implements Journal.Host {
+        private final Queue<Journal.SubmittedBatch> completed = new ArrayDeque<>();
         private int wakes;
 
         @Override
@@ -25,13 +25,13 @@ class JournalTest {
         }
 
         @Override
-        public void landed(Journal.Flight flight) {
-            landed.add(flight);
+        public void completed(Journal.SubmittedBatch flight) {
+            completed.add(flight);
         }
 
         void settle() {
-            while (!landed.isEmpty()) {
-                landed.remove().settle();
+            while (!completed.isEmpty()) {
+                completed.remove().complete();
             }
         }
     }
@@ -110,11 +110,11 @@ class JournalTest {
     @Test
     void whatWaitsForTheHandingOverGoesOnWithIt() {
         write(1);
-        journal.afterHanding(() -> told.add("handed"));
+        journal.afterSubmit(() -> told.add("handed"));
         assertThat(told).isEmpty();
         journal.endTurn();
         assertThat(told).containsExactly("handed");
-        journal.afterHanding(() -> told.add("at once"));
+        journal.afterSubmit(() -> told.add("at once"));
         assertThat(told).hasSize(2);
     }
 

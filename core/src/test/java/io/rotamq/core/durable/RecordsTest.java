@@ -3,7 +3,7 @@ package io.rotamq.core.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
@@ -66,27 +66,28 @@ class RecordsTest {
 
     @Test
     void aRetainedMessageWithItsVersionIsReadAsItWasWritten() {
-        RetainedRecord.Mark mark = new RetainedRecord.Mark(BIG, "nödé", 0, false);
+        RetainedRecord.TopicVersion mark = new RetainedRecord.TopicVersion(BIG, "nödé", 0, false);
         RetainedRecord read =
                 roundTrip(
                         new RetainedRecord(CONTENT, mark)::put,
                         (key, value) -> RetainedRecord.read(value));
         same(read.content());
-        assertThat(read.mark()).isEqualTo(mark);
-        assertThat(read.isVacant()).isFalse();
+        assertThat(read.version()).isEqualTo(mark);
+        assertThat(read.isTombstone()).isFalse();
     }
 
     @Test
     void aRemovalOfARetainedMessageIsReadAsItWasWritten() {
         for (boolean missing : new boolean[] {false, true}) {
-            RetainedRecord.Mark mark = new RetainedRecord.Mark(BIG, "n", BIG + 1, missing);
+            RetainedRecord.TopicVersion mark =
+                    new RetainedRecord.TopicVersion(BIG, "n", BIG + 1, missing);
             RetainedRecord read =
                     roundTrip(
-                            RetainedRecord.vacant(TopicName.of("a/ü"), mark)::put,
+                            RetainedRecord.tombstone(TopicName.of("a/ü"), mark)::put,
                             (key, value) -> RetainedRecord.read(value));
             assertThat(read.content().publish().topic()).isEqualTo(TopicName.of("a/ü"));
-            assertThat(read.mark()).isEqualTo(mark);
-            assertThat(read.isVacant()).isTrue();
+            assertThat(read.version()).isEqualTo(mark);
+            assertThat(read.isTombstone()).isTrue();
         }
     }
 
@@ -99,7 +100,7 @@ class RecordsTest {
                             assertThat(value[0]).isEqualTo((byte) 2);
                             return RetainedRecord.read(value);
                         });
-        assertThat(read.mark()).isNull();
+        assertThat(read.version()).isNull();
     }
 
     @Test
@@ -113,7 +114,7 @@ class RecordsTest {
                 roundTrip(
                         new SessionRecord(BIG, "client", 5, 1_700_000_000_000L, will)::put,
                         SessionRecord::read);
-        assertThat(read.away()).isEqualTo(1_700_000_000_000L);
+        assertThat(read.offlineSince()).isEqualTo(1_700_000_000_000L);
         assertThat(read.will()).usingRecursiveComparison().isEqualTo(will);
     }
 
@@ -151,8 +152,8 @@ class RecordsTest {
 
     @Test
     void aDeliveryIsReadAsItWasWritten() {
-        DeliveryRecord.Terms terms =
-                new DeliveryRecord.Terms(
+        DeliveryRecord.Options terms =
+                new DeliveryRecord.Options(
                         2, true, false, true, new int[] {1, 1, 70_000}, new long[] {BIG});
         DeliveryRecord record =
                 new DeliveryRecord(
@@ -174,8 +175,9 @@ class RecordsTest {
         assertThat(roundTrip(inbound::put, InboundRecord::read)).isEqualTo(inbound);
         BacklogRecord backlog = new BacklogRecord("$share/gü/a", BIG, true);
         assertThat(roundTrip(backlog::put, BacklogRecord::read)).isEqualTo(backlog);
-        StartsRecord starts = new StartsRecord(3);
-        StartsRecord read = roundTrip(starts::put, (key, value) -> StartsRecord.read(value));
+        StartCountRecord starts = new StartCountRecord(3);
+        StartCountRecord read =
+                roundTrip(starts::put, (key, value) -> StartCountRecord.read(value));
         assertThat(read).isEqualTo(starts);
     }
 
@@ -218,14 +220,14 @@ class RecordsTest {
         SubscriptionFilter filter = Objects.requireNonNull(SubscriptionFilter.parse("a/+/ü"));
         ReplayRecord replay = ReplayRecord.of(BIG, BIG + 1, filter);
         assertThat(roundTrip(replay::put, ReplayRecord::read)).isEqualTo(replay);
-        ReplayRecord passed = ReplayRecord.passed(BIG, BIG + 1, TopicName.of("a/b/ü"));
+        ReplayRecord passed = ReplayRecord.sentTopic(BIG, BIG + 1, TopicName.of("a/b/ü"));
         assertThat(roundTrip(passed::put, ReplayRecord::read)).isEqualTo(passed);
     }
 
     @Test
     void aDeliveryThatWasSentTakesLittleRoom() {
-        DeliveryRecord.Terms terms =
-                new DeliveryRecord.Terms(1, false, false, false, new int[0], new long[] {BIG});
+        DeliveryRecord.Options terms =
+                new DeliveryRecord.Options(1, false, false, false, new int[0], new long[] {BIG});
         DeliveryRecord record =
                 new DeliveryRecord(BIG, 3, BIG + 4, terms, "", DeliveryRecord.Stage.PUBLISHED, 100);
         Entry entry = entry(record::put);
@@ -302,7 +304,7 @@ class RecordsTest {
 
     @Test
     void aSessionSaysWhetherItWasSentToAnotherNode() {
-        for (Custody custody : Custody.values()) {
+        for (MigrationState custody : MigrationState.values()) {
             SessionRecord record = new SessionRecord(1, "client", 5, 7, null, custody);
             assertThat(roundTrip(record::put, SessionRecord::read)).isEqualTo(record);
         }

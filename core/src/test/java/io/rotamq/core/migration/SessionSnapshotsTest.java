@@ -6,7 +6,7 @@ import io.rotamq.core.DurableBroker;
 import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.NodeInsight;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.Store.Kind;
@@ -31,7 +31,7 @@ class SessionSnapshotsTest {
     private SessionEntry pack(String id) {
         SessionEntry leaving = entry(here, id);
         NodeInsight.lifecycle(here.shard(leaving.session().shard())).evict(leaving);
-        leaving.custody(Custody.GIVEN);
+        leaving.migrationState(MigrationState.TRANSFERRED);
         Luggage luggage =
                 NodeInsight.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
         Luggage arrived = Luggage.of(luggage.items());
@@ -44,8 +44,8 @@ class SessionSnapshotsTest {
     /** What came meanwhile follows, and nothing stays. */
     private void follow(SessionEntry leaving) {
         SessionSnapshots from = NodeInsight.snapshots(here.shard(leaving.session().shard()));
-        leaving.session().transfer().taken();
-        Luggage rest = Luggage.of(from.drainQueued(leaving, Custody.HERE).items());
+        leaving.session().transfer().snapshotAccepted();
+        Luggage rest = Luggage.of(from.drainQueued(leaving, MigrationState.LOCAL).items());
         NodeInsight.snapshots(there.shard(1))
                 .loadQueued(entry(there, leaving.session().clientId()), rest);
         from.deleteMoved(leaving);

@@ -2,7 +2,7 @@ package io.rotamq.core.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
@@ -11,14 +11,14 @@ import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.publish.PublishResult.Accepted;
-import io.rotamq.core.share.Brake;
+import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Offer;
+import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -62,7 +62,8 @@ class AckQueueTest {
         Group behind = behind("a");
         assertThat(
                         acks.acknowledge(
-                                puback(1), Accepted.of(true, List.of(behind.brake()), null, null)))
+                                puback(1),
+                                Accepted.of(true, List.of(behind.backpressure()), null, null)))
                 .isTrue();
         assertThat(acks.acknowledge(puback(2), Accepted.of(true, List.of(), null, null))).isTrue();
         assertThat(acks.release()).isFalse();
@@ -76,8 +77,10 @@ class AckQueueTest {
     void waitsForEveryGroupThatAMessageWentTo() {
         Group a = behind("a");
         Group b = behind("b");
-        acks.acknowledge(puback(1), Accepted.of(true, List.of(a.brake(), b.brake()), null, null));
-        acks.acknowledge(puback(2), Accepted.of(true, List.of(a.brake()), null, null));
+        acks.acknowledge(
+                puback(1),
+                Accepted.of(true, List.of(a.backpressure(), b.backpressure()), null, null));
+        acks.acknowledge(puback(2), Accepted.of(true, List.of(a.backpressure()), null, null));
         relieve(a);
         assertThat(acks.release()).isFalse();
         assertThat(out).isEmpty();
@@ -90,8 +93,8 @@ class AckQueueTest {
     void letsGoOnlyThoseInFrontOfTheOneThatStillWaits() {
         Group a = behind("a");
         Group b = behind("b");
-        acks.acknowledge(puback(1), Accepted.of(true, List.of(a.brake()), null, null));
-        acks.acknowledge(puback(2), Accepted.of(true, List.of(b.brake()), null, null));
+        acks.acknowledge(puback(1), Accepted.of(true, List.of(a.backpressure()), null, null));
+        acks.acknowledge(puback(2), Accepted.of(true, List.of(b.backpressure()), null, null));
         relieve(a);
         assertThat(acks.release()).isFalse();
         assertThat(out).containsExactly(puback(1));
@@ -102,14 +105,14 @@ class AckQueueTest {
     void slowsPublishersOfLargeMessagesLongBeforeThereIsNoMemoryForThem() {
         Group group = group("a", 1_000);
         assertThat(publish(group, 15_000)).isNull();
-        assertThat(publish(group, 15_000)).isSameAs(group.brake());
+        assertThat(publish(group, 15_000)).isSameAs(group.backpressure());
         relieve(group);
     }
 
     /** A group that withholds from its first message on: its only member is busy. */
     private Group behind(String name) {
         Group group = group(name, 1);
-        assertThat(publish(group, 1)).isSameAs(group.brake());
+        assertThat(publish(group, 1)).isSameAs(group.backpressure());
         return group;
     }
 
@@ -127,7 +130,7 @@ class AckQueueTest {
         return group;
     }
 
-    private @Nullable Brake publish(Group group, int size) {
+    private @Nullable Backpressure publish(Group group, int size) {
         Publish publish =
                 new Publish(TopicName.of("t"), new byte[size], 1, false, false, 1, -1, new byte[0]);
         return dispatcher.publish(group, new Message(publish, new Publisher("p"), 1, 0), null);
@@ -156,8 +159,8 @@ class AckQueueTest {
                 Grant grant,
                 Message message,
                 long epoch,
-                @Nullable Hold hold,
-                @Nullable Keep keep) {
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep) {
             throw new AssertionError("there is no member");
         }
 
@@ -167,17 +170,17 @@ class AckQueueTest {
         }
 
         @Override
-        public void enqueue(Group group, Message message, @Nullable Keep keep) {
+        public void enqueue(Group group, Message message, @Nullable MessageRef keep) {
             waiting.add(message);
         }
 
         @Override
-        public void taken(Offer offer) {
+        public void offerTaken(RedeliveryOffer offer) {
             throw new AssertionError("there is no offer");
         }
 
         @Override
-        public void relieved(Brake group) {}
+        public void backpressureReleased(Backpressure group) {}
     }
 
     private static Packet puback(int packetId) {

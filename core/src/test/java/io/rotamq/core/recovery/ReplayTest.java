@@ -111,7 +111,7 @@ class ReplayTest {
                 .find(id)
                 .session()
                 .transfer()
-                .pack(CLOCK, null, List.of());
+                .snapshot(CLOCK, null, List.of());
     }
 
     private static List<String> lines(Luggage state) {

@@ -166,7 +166,7 @@ class ClusterRetainedTest {
         world.skip(1_000);
         world.pass(1_500);
         assertThat(retained.known("t")).isNull();
-        assertThat(retained.forgotten()).isZero();
+        assertThat(retained.evictedEarly()).isZero();
     }
 
     @ParameterizedTest

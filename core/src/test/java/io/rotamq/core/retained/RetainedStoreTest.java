@@ -115,12 +115,12 @@ class RetainedStoreTest {
         assertThat(forgotten.stream().map(Stamp::topic)).containsExactly("t9", "t8");
         assertThat(forgotten).allMatch(versions::isEarly);
         forgotten.forEach(stamp -> versions.set(stamp.topic(), null));
-        assertThat(versions.vacant()).isEqualTo(3);
-        now += RetainedVersions.REMEMBERED_FOR + 1;
+        assertThat(versions.tombstones()).isEqualTo(3);
+        now += RetainedVersions.TOMBSTONE_LIFETIME + 1;
         List<Stamp> aged = versions.evictable(3);
         assertThat(aged).hasSize(3).noneMatch(versions::isEarly);
         store.purge(1, now, null);
-        assertThat(versions.vacant()).isZero();
+        assertThat(versions.tombstones()).isZero();
         assertThat(versions.get("held")).isNotNull();
     }
 
@@ -136,8 +136,8 @@ class RetainedStoreTest {
     @Test
     void aNodeThatIsAloneHasNoUseForStoredRemovals() {
         RetainedStore alone = new RetainedStore(TWO, 1, null);
-        RetainedRecord.Mark mark = new RetainedRecord.Mark(5, "n2", 5, false);
-        RetainedRecord removal = RetainedRecord.vacant(TopicName.of("t"), mark);
+        RetainedRecord.TopicVersion mark = new RetainedRecord.TopicVersion(5, "n2", 5, false);
+        RetainedRecord removal = RetainedRecord.tombstone(TopicName.of("t"), mark);
         assertThat(alone.restore(removal, message("t", ""))).isFalse();
         assertThat(alone.size()).isZero();
         Message message = message("t", "a");

@@ -3,14 +3,15 @@ package io.rotamq.core.session;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Hold;
+import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Pending;
 import java.util.List;
 
 /** A shard for sessions that give nothing back to groups. */
-record QuietPort(CoreSettings settings, MemoryBudget memory, Meter meter, List<Session> watched)
+public record QuietPort(
+        CoreSettings settings, MemoryBudget memory, Meter meter, List<Session> watched)
         implements SessionPort {
 
     @Override
@@ -24,35 +25,35 @@ record QuietPort(CoreSettings settings, MemoryBudget memory, Meter meter, List<S
     }
 
     @Override
-    public void giveBack(Group group, List<Pending> messages) {
+    public void returnToGroup(Group group, List<BacklogEntry> messages) {
         throw new AssertionError("nothing was delivered");
     }
 
     @Override
-    public void wantsWork(Group group) {
+    public void requestDispatch(Group group) {
         throw new AssertionError("nothing waits");
     }
 
     @Override
-    public void wantsWork(Member member) {
+    public void requestDispatch(Member member) {
         throw new AssertionError("nothing waits");
     }
 
     @Override
-    public void over(Hold hold) {
+    public void unlock(KeyLock hold) {
         throw new AssertionError("nothing was delivered");
     }
 
     @Override
-    public void returned(Group group) {}
+    public void resumeDispatch(Group group) {}
 
     @Override
-    public void ended(Group group) {
+    public void groupEnded(Group group) {
         throw new AssertionError("nothing waits");
     }
 
     @Override
-    public void purges(Session session) {
+    public void schedulePurges(Session session) {
         watched.add(session);
     }
 }

@@ -7,6 +7,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -117,10 +118,10 @@ class SendQueueTest {
         assertThat(
                         session.state()
                                 .execute(
-                                        Handlers.dequeue(
+                                        SessionCommands.dequeue(
                                                 session.state(),
                                                 w -> w.member() == member,
-                                                Change.Fate.OVER)))
+                                                SessionChange.Disposition.DONE)))
                 .extracting(w -> w.message().arrival())
                 .containsExactly(2L, 4L);
         assertThat(arrivals(queue)).containsExactly(1L, 3L);
@@ -136,7 +137,7 @@ class SendQueueTest {
         assertThat(queue.size()).isEqualTo(2);
         session.purge(60_001);
         assertThat(queue.size()).isZero();
-        assertThat(queue.hasShares()).isFalse();
+        assertThat(queue.hasShared()).isFalse();
         assertThat(memory.used()).isZero();
         assertThat(meter.dropped(DropReason.QUEUED_TOO_LONG)).isEqualTo(2);
     }
@@ -144,19 +145,19 @@ class SendQueueTest {
     @Test
     void whatExpiredIsDroppedWhereverItStands() {
         SendQueue queue = queue(100, 10_000, true);
-        assertThat(queue.asksForPurges()).isFalse();
+        assertThat(queue.startsNeedingPurges()).isFalse();
         session.deliver(message(1), GRANT);
         session.deliver(message(2, 5), GRANT);
         session.deliver(message(3), GRANT);
         assertThat(port.watched()).containsExactly(session);
-        assertThat(queue.asksForPurges()).isFalse();
+        assertThat(queue.startsNeedingPurges()).isFalse();
         assertThat(session.purge(4_999)).isTrue();
         assertThat(queue.size()).isEqualTo(3);
         assertThat(session.purge(5_000)).isTrue();
         assertThat(meter.dropped(DropReason.EXPIRED)).isEqualTo(1);
         assertThat(arrivals(queue)).containsExactly(1L, 3L);
         assertThat(session.purge(5_001)).isFalse();
-        assertThat(queue.asksForPurges()).isFalse();
+        assertThat(queue.startsNeedingPurges()).isFalse();
     }
 
     /** Of a session whose client is away. */
@@ -177,8 +178,8 @@ class SendQueueTest {
                         "client",
                         port,
                         routes,
-                        new PlainRoutes(routes, 1, true, 3),
-                        Footprint.restored("client", new MemoryBudget(0)));
+                        new PlainSubscriptionIndex(routes, 1, true, 3),
+                        SessionMemory.restored("client", new MemoryBudget(0)));
         session.state().connected(60, null);
         return session.state().queue;
     }

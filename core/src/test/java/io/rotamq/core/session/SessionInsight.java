@@ -11,7 +11,7 @@ public final class SessionInsight {
     /** Whether the session has begun a group's QoS 2 delivery of a matching message. */
     public static boolean hasQos2InFlight(
             Session session, Group group, Predicate<Publish> message) {
-        for (Outbound o = session.state().inflight.first(); o != null; o = o.next) {
+        for (InflightDelivery o = session.state().inflight.first(); o != null; o = o.next) {
             if (o.qos == 2
                     && o.member != null
                     && o.member.group().equals(group)

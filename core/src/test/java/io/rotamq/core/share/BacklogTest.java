@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Messages;
 import io.rotamq.core.strategy.Roster;
@@ -20,12 +20,13 @@ class BacklogTest {
     private static final Strategy BY_QOS =
             new Strategy() {
                 @Override
-                public @Nullable Member choose(Roster roster, Message message, Claim claim) {
+                public @Nullable Member choose(
+                        Roster roster, Message message, DispatchAttempt claim) {
                     return null;
                 }
 
                 @Override
-                public Object line(Message message) {
+                public Object queueKey(Message message) {
                     return message.qos();
                 }
 
@@ -33,7 +34,7 @@ class BacklogTest {
                 public void rosterChanges(Roster from, Roster to) {}
             };
 
-    private final Regime oneLine = Regime.of(GroupSettings.DEFAULTS, null);
+    private final GroupPolicy oneLine = GroupPolicy.of(GroupSettings.DEFAULTS, null);
     private final Backlog backlog = new Backlog(oneLine);
 
     @Test
@@ -43,7 +44,7 @@ class BacklogTest {
         add(1, 3);
         assertThat(drained(1)).containsExactly(1L, 2L, 3L);
         assertThat(backlog.isEmpty()).isTrue();
-        assertThat(backlog.lines()).isZero();
+        assertThat(backlog.queues()).isZero();
     }
 
     @Test
@@ -62,7 +63,7 @@ class BacklogTest {
         add(0, 2);
         returned(0, 3);
         assertThat(backlog.size()).isEqualTo(3);
-        assertThat(backlog.lines()).isEqualTo(2);
+        assertThat(backlog.queues()).isEqualTo(2);
         assertThat(drained(1)).containsExactly(1L);
         assertThat(backlog.isEmpty()).isFalse();
         assertThat(drained(0)).containsExactly(3L, 2L);
@@ -80,7 +81,7 @@ class BacklogTest {
 
     @Test
     void sacrificesTheOldestOfAllLines() {
-        Backlog lines = new Backlog(new Regime(GroupSettings.DEFAULTS, BY_QOS, null));
+        Backlog lines = new Backlog(new GroupPolicy(GroupSettings.DEFAULTS, BY_QOS, null));
         add(lines, 2, 5);
         add(lines, 1, 6);
         add(lines, 2, 7);
@@ -92,7 +93,7 @@ class BacklogTest {
     @Test
     void givesUpWhatExpired() {
         add(1, 1);
-        backlog.add(line(1), Pending.fresh(Messages.of(1, 2, 1), null));
+        backlog.add(line(1), BacklogEntry.fresh(Messages.of(1, 2, 1), null));
         add(1, 3);
         assertThat(backlog.purge(line(1), 999)).isEmpty();
         assertThat(backlog.purge(line(1), 1_000))
@@ -104,19 +105,19 @@ class BacklogTest {
 
     @Test
     void servesTheLineWithTheOldestMessageFirstAndForgetsWhatIsHeld() {
-        Backlog lines = new Backlog(new Regime(GroupSettings.DEFAULTS, BY_QOS, null));
+        Backlog lines = new Backlog(new GroupPolicy(GroupSettings.DEFAULTS, BY_QOS, null));
         add(lines, 2, 5);
         add(lines, 1, 6);
-        IndexedHeap<Line> ready = lines.ready();
-        assertThat(ready.sorted()).extracting(Line::key).containsExactly(2, 1);
-        Line held = ready.first();
+        IndexedHeap<BacklogQueue> ready = lines.ready();
+        assertThat(ready.sorted()).extracting(BacklogQueue::key).containsExactly(2, 1);
+        BacklogQueue held = ready.first();
         Group group = new Group("g", topic(), 0, GroupSettings.DEFAULTS);
-        Hold hold = lines.hold(held, group, Messages.of(2, 4));
-        assertThat(ready.sorted()).extracting(Line::key).containsExactly(1);
-        assertThat(lines.held()).isEqualTo(1);
-        lines.release(hold);
-        assertThat(lines.ready().sorted()).extracting(Line::key).containsExactly(2, 1);
-        assertThat(lines.held()).isZero();
+        KeyLock hold = lines.lock(held, group, Messages.of(2, 4));
+        assertThat(ready.sorted()).extracting(BacklogQueue::key).containsExactly(1);
+        assertThat(lines.lockCount()).isEqualTo(1);
+        lines.unlock(hold);
+        assertThat(lines.ready().sorted()).extracting(BacklogQueue::key).containsExactly(2, 1);
+        assertThat(lines.lockCount()).isZero();
     }
 
     @Test
@@ -125,11 +126,12 @@ class BacklogTest {
         add(2, 2);
         add(1, 3);
         returned(2, 0);
-        assertThat(backlog.follow(new Regime(GroupSettings.DEFAULTS, BY_QOS, null))).isTrue();
-        assertThat(backlog.lines()).isEqualTo(2);
+        assertThat(backlog.switchPolicy(new GroupPolicy(GroupSettings.DEFAULTS, BY_QOS, null)))
+                .isTrue();
+        assertThat(backlog.queues()).isEqualTo(2);
         assertThat(drained(1)).containsExactly(1L, 3L);
         assertThat(drained(2)).containsExactly(0L, 2L);
-        assertThat(backlog.follow(oneLine)).isTrue();
+        assertThat(backlog.switchPolicy(oneLine)).isTrue();
         assertThat(backlog.isEmpty()).isTrue();
     }
 
@@ -139,27 +141,27 @@ class BacklogTest {
 
     private static void add(Backlog to, int qos, long arrival) {
         Message message = Messages.of(qos, arrival);
-        to.add(to.lineOf(message), Pending.fresh(message, null));
+        to.add(to.queueOf(message), BacklogEntry.fresh(message, null));
     }
 
     private void returned(int qos, long arrival) {
-        backlog.addReturned(line(qos), Pending.fresh(Messages.of(qos, arrival), null));
+        backlog.addReturned(line(qos), BacklogEntry.fresh(Messages.of(qos, arrival), null));
     }
 
-    private Line line(int qos) {
-        return backlog.lineOf(Messages.of(qos, 0));
+    private BacklogQueue line(int qos) {
+        return backlog.queueOf(Messages.of(qos, 0));
     }
 
     private List<Long> drained(int qos) {
         List<Long> arrivals = new ArrayList<>();
-        for (Pending p = backlog.poll(line(qos)); p != null; p = backlog.poll(line(qos))) {
+        for (BacklogEntry p = backlog.poll(line(qos)); p != null; p = backlog.poll(line(qos))) {
             arrivals.add(p.message().arrival());
         }
         return arrivals;
     }
 
     private long oldest() {
-        Line line = Objects.requireNonNull(backlog.oldest());
+        BacklogQueue line = Objects.requireNonNull(backlog.oldest());
         return Objects.requireNonNull(backlog.poll(line)).message().arrival();
     }
 

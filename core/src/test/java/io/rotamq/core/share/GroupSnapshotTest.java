@@ -2,14 +2,14 @@ package io.rotamq.core.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
-import io.rotamq.core.strategy.Attachment;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -56,7 +56,7 @@ class GroupSnapshotTest {
     @Test
     void showsHowMuchOfAMembersWindowIsTaken() {
         FakeRecipient recipient = join("a", 9);
-        recipient.attachment = new Attachment("192.0.2.1:1", 9);
+        recipient.connectionDetails = new ConnectionDetails("192.0.2.1:1", 9);
         dispatcher.publish(group, Messages.of(1, 1), null);
         dispatcher.publish(group, Messages.of(1, 2), null);
 
@@ -110,12 +110,12 @@ class GroupSnapshotTest {
     @Test
     void showsWhatWaits() {
         Message message = Messages.of(1, 1);
-        group.rises(message);
+        group.addPending(message);
 
         assertThat(group.snapshot().waiting().messages()).isEqualTo(1);
         assertThat(group.snapshot().waiting().bytes()).isEqualTo(message.size());
         assertThat(group.snapshot().waiting().behind()).isFalse();
-        group.brake().putOn();
+        group.backpressure().switchOn();
         assertThat(group.snapshot().waiting().behind()).isTrue();
     }
 
@@ -142,8 +142,8 @@ class GroupSnapshotTest {
                 Grant grant,
                 Message message,
                 long epoch,
-                @Nullable Hold hold,
-                @Nullable Keep keep) {
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep) {
             // The window shows that it is under way.
         }
 
@@ -153,17 +153,17 @@ class GroupSnapshotTest {
         }
 
         @Override
-        public void enqueue(Group to, Message message, @Nullable Keep keep) {
+        public void enqueue(Group to, Message message, @Nullable MessageRef keep) {
             throw new AssertionError("nothing has to wait");
         }
 
         @Override
-        public void taken(Offer offer) {
+        public void offerTaken(RedeliveryOffer offer) {
             throw new AssertionError("nothing is offered");
         }
 
         @Override
-        public void relieved(Brake relieved) {
+        public void backpressureReleased(Backpressure relieved) {
             throw new AssertionError("nobody is slowed");
         }
     }

@@ -38,7 +38,7 @@ class GroupTest {
     void retiresAStrategyThatAnotherTakesThePlaceOf() {
         group.join(member);
         Strategy strategy = group.strategy();
-        group.regroup(with(StrategyName.ROUND_ROBIN));
+        group.reconfigure(with(StrategyName.ROUND_ROBIN));
         assertThat(strategy.hasRetired()).isTrue();
         assertThat(group.strategy().hasRetired()).isFalse();
     }
@@ -47,7 +47,7 @@ class GroupTest {
     void tellsRostersApartWhenAMemberSubscribesAgain() {
         group.join(member);
         Roster before = group.roster();
-        group.renew(member, member.grant(), KeyFilter.of(List.of("k")));
+        group.resubscribe(member, member.grant(), KeyFilter.of(List.of("k")));
         assertThat(group.roster()).isNotSameAs(before);
         assertThat(member.keys().globs()).containsExactly("k");
     }
@@ -57,11 +57,11 @@ class GroupTest {
         group.join(member);
         recipient.disconnect();
         group.refresh(member);
-        assertThat(group.roster().turns()).isZero();
+        assertThat(group.roster().rotationSize()).isZero();
         assertThat(group.roster().size()).isEqualTo(1);
         recipient.reconnect(1);
         group.refresh(member);
-        assertThat(group.roster().turns()).isEqualTo(1);
+        assertThat(group.roster().rotationSize()).isEqualTo(1);
     }
 
     private static GroupSettings with(StrategyName strategy) {

@@ -2,7 +2,7 @@ package io.rotamq.core.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
@@ -10,13 +10,13 @@ import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
+import io.rotamq.core.strategy.DispatchResult;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Messages;
-import io.rotamq.core.strategy.PassOver;
-import io.rotamq.core.strategy.Verdict;
+import io.rotamq.core.strategy.SkipReason;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ class RoundRobinPerGroupTest {
     void givesNobodyADoubleShareWhileAMemberIsOffline() {
         join("a", "b", "c");
         disconnect(1);
-        assertThat(group.roster().turns()).isEqualTo(2);
+        assertThat(group.roster().rotationSize()).isEqualTo(2);
         assertThat(chosen(6)).isEqualTo("acacac");
     }
 
@@ -77,9 +77,9 @@ class RoundRobinPerGroupTest {
         recipients.get(0).persistent = true;
         disconnect(0);
         assertThat(chosen(4)).isEqualTo("abab");
-        assertThat(dispatcher.claim().epoch()).isNotEqualTo(Claim.KEPT);
+        assertThat(dispatcher.attempt().epoch()).isNotEqualTo(DispatchAttempt.QUEUED_OFFLINE);
         assertThat(chosen(1)).isEqualTo("a");
-        assertThat(dispatcher.claim().epoch()).isEqualTo(Claim.KEPT);
+        assertThat(dispatcher.attempt().epoch()).isEqualTo(DispatchAttempt.QUEUED_OFFLINE);
     }
 
     @Test
@@ -121,11 +121,12 @@ class RoundRobinPerGroupTest {
         recipients.get(1).window.block(true);
         recipients.get(2).fits = false;
         assertThat(chosen(1)).isEqualTo("d");
-        Verdict verdict = dispatcher.claim().verdict();
-        assertThat(verdict).isInstanceOf(Verdict.Chosen.class);
-        assertThat(verdict.passedOver())
-                .extracting(Verdict.Passed::reason)
-                .containsExactly(PassOver.WINDOW_FULL, PassOver.SOCKET_FULL, PassOver.TOO_LARGE);
+        DispatchResult verdict = dispatcher.attempt().result();
+        assertThat(verdict).isInstanceOf(DispatchResult.Chosen.class);
+        assertThat(verdict.skipped())
+                .extracting(DispatchResult.Skipped::reason)
+                .containsExactly(
+                        SkipReason.WINDOW_FULL, SkipReason.SOCKET_FULL, SkipReason.TOO_LARGE);
     }
 
     @Test
@@ -225,8 +226,8 @@ class RoundRobinPerGroupTest {
                 Grant grant,
                 Message message,
                 long epoch,
-                @Nullable Hold hold,
-                @Nullable Keep keep) {
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep) {
             throw new AssertionError("not asked for");
         }
 
@@ -236,17 +237,17 @@ class RoundRobinPerGroupTest {
         }
 
         @Override
-        public void enqueue(Group to, Message message, @Nullable Keep keep) {
+        public void enqueue(Group to, Message message, @Nullable MessageRef keep) {
             throw new AssertionError("not asked for");
         }
 
         @Override
-        public void taken(Offer offer) {
+        public void offerTaken(RedeliveryOffer offer) {
             throw new AssertionError("not asked for");
         }
 
         @Override
-        public void relieved(Brake relieved) {
+        public void backpressureReleased(Backpressure relieved) {
             throw new AssertionError("not asked for");
         }
     }

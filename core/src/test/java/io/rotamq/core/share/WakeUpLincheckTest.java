@@ -1,6 +1,6 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.durable.Keep;
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
@@ -56,9 +56,9 @@ public class WakeUpLincheckTest {
     }
 
     private void wantWork() {
-        if (group.requestsDrain()) {
+        if (group.requestDrain()) {
             synchronized (owner) {
-                group.drainBegins();
+                group.beginDrain();
                 owner.drain(group);
             }
         }
@@ -98,8 +98,8 @@ public class WakeUpLincheckTest {
                 Grant grant,
                 Message message,
                 long epoch,
-                @Nullable Hold hold,
-                @Nullable Keep keep) {
+                @Nullable KeyLock hold,
+                @Nullable MessageRef keep) {
             inflight.incrementAndGet();
         }
 
@@ -109,19 +109,19 @@ public class WakeUpLincheckTest {
         }
 
         @Override
-        public void enqueue(Group to, Message message, @Nullable Keep keep) {
+        public void enqueue(Group to, Message message, @Nullable MessageRef keep) {
             synchronized (owner) {
                 owner.enqueue(to, message, keep);
             }
         }
 
         @Override
-        public void taken(Offer offer) {
+        public void offerTaken(RedeliveryOffer offer) {
             throw new IllegalStateException("nothing was offered");
         }
 
         @Override
-        public void relieved(Brake relieved) {
+        public void backpressureReleased(Backpressure relieved) {
             // Nobody is slowed.
         }
     }

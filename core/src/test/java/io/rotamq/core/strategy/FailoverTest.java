@@ -9,7 +9,7 @@ import io.rotamq.mqtt.Publish;
 import org.junit.jupiter.api.Test;
 
 class FailoverTest {
-    private final Choosing choosing = new Choosing(StrategyName.FAILOVER);
+    private final StrategyFixture choosing = new StrategyFixture(StrategyName.FAILOVER);
 
     @Test
     void givesEverythingToTheEldest() {
@@ -70,7 +70,8 @@ class FailoverTest {
 
     @Test
     void keepsTheActiveMemberThatKeepsItsTurn() {
-        Choosing keep = new Choosing(Choice.of(StrategyName.FAILOVER), OfflineMembers.KEEP);
+        StrategyFixture keep =
+                new StrategyFixture(Choice.of(StrategyName.FAILOVER), OfflineMembers.KEEP);
         keep.join("a", "b");
         keep.recipient("a").persistent = true;
         keep.disconnect("a");
@@ -81,7 +82,7 @@ class FailoverTest {
 
     @Test
     void isWhatExclusiveIsToo() {
-        Choosing exclusive = new Choosing(StrategyName.EXCLUSIVE).join("a");
+        StrategyFixture exclusive = new StrategyFixture(StrategyName.EXCLUSIVE).join("a");
         assertThat(exclusive.next("p", 2)).isEqualTo("aa");
         exclusive.disconnect("a");
         assertThat(exclusive.next("p")).isEqualTo("-");
@@ -93,6 +94,6 @@ class FailoverTest {
     void hasOneLineForAll() {
         Message one = choosing.message(1, "p", "t", Publish.NO_PROPERTIES);
         Message other = choosing.message(1, "q", "u", Publish.NO_PROPERTIES);
-        assertThat(choosing.strategy.line(one)).isEqualTo(choosing.strategy.line(other));
+        assertThat(choosing.strategy.queueKey(one)).isEqualTo(choosing.strategy.queueKey(other));
     }
 }

@@ -8,7 +8,7 @@ public final class FakeRecipient implements Recipient {
     public boolean online = true;
     public boolean persistent;
     public boolean fits = true;
-    public @Nullable Attachment attachment;
+    public @Nullable ConnectionDetails connectionDetails;
     private final String clientId;
 
     public FakeRecipient(String clientId, int credit) {
@@ -37,8 +37,8 @@ public final class FakeRecipient implements Recipient {
     }
 
     @Override
-    public @Nullable Attachment attachment() {
-        return attachment;
+    public @Nullable ConnectionDetails connectionDetails() {
+        return connectionDetails;
     }
 
     @Override

@@ -35,23 +35,23 @@ class HashTest {
             this.key = key;
         }
 
-        Choosing group(OfflineMembers offline) {
+        StrategyFixture group(OfflineMembers offline) {
             Choice usual = Choice.of(strategy);
-            return new Choosing(new Choice(strategy, usual.initialPick(), key), offline);
+            return new StrategyFixture(new Choice(strategy, usual.initialPick(), key), offline);
         }
 
-        Choosing group() {
+        StrategyFixture group() {
             return group(OfflineMembers.SKIP);
         }
 
-        Message message(Choosing choosing, int qos, int i) {
+        Message message(StrategyFixture choosing, int qos, int i) {
             boolean byClient = this == CLIENT_ID || this == KEY_CLIENT_ID;
             String publisher = byClient ? "device-" + i : "p";
             String topic = byClient ? "t" : "t/" + i;
             return choosing.message(qos, publisher, topic, Publish.NO_PROPERTIES);
         }
 
-        String next(Choosing choosing, int i) {
+        String next(StrategyFixture choosing, int i) {
             return choosing.next(message(choosing, 1, i));
         }
     }
@@ -59,7 +59,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void spreadsWithinAFifth(By by) {
-        Choosing choosing = by.group().crowd(8);
+        StrategyFixture choosing = by.group().crowd(8);
         Map<String, Integer> counts = new TreeMap<>();
         for (String owner : owners(by, choosing)) {
             counts.merge(owner, 1, Integer::sum);
@@ -72,7 +72,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void movesOnlyWhatAJoinerOwns(By by) {
-        Choosing choosing = by.group().crowd(9);
+        StrategyFixture choosing = by.group().crowd(9);
         List<String> before = owners(by, choosing);
         choosing.join("joiner");
         List<String> after = owners(by, choosing);
@@ -89,7 +89,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void movesOnlyWhatALeaverOwned(By by) {
-        Choosing choosing = by.group().crowd(10);
+        StrategyFixture choosing = by.group().crowd(10);
         List<String> before = owners(by, choosing);
         choosing.leave("m3");
         isMovedFrom("m3", before, owners(by, choosing));
@@ -98,7 +98,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void movesOnlyWhatALostMemberOwnedAndBack(By by) {
-        Choosing choosing = by.group().crowd(10);
+        StrategyFixture choosing = by.group().crowd(10);
         List<String> before = owners(by, choosing);
         choosing.disconnect("m0");
         isMovedFrom("m0", before, owners(by, choosing));
@@ -119,8 +119,8 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void doesNotDependOnTheOrderOfJoining(By by) {
-        Choosing one = by.group().join("a", "b", "c", "d");
-        Choosing other = by.group().join("d", "b", "a", "x", "c");
+        StrategyFixture one = by.group().join("a", "b", "c", "d");
+        StrategyFixture other = by.group().join("d", "b", "a", "x", "c");
         other.leave("x");
         assertThat(owners(by, one)).isEqualTo(owners(by, other));
     }
@@ -128,7 +128,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void waitsForAnOwnerThatIsFull(By by) {
-        Choosing choosing = by.group().crowd(4);
+        StrategyFixture choosing = by.group().crowd(4);
         String owner = by.next(choosing, 5);
         choosing.fill(owner);
         assertThat(by.next(choosing, 5)).isEqualTo("-");
@@ -142,14 +142,15 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void asksTheOneThatWouldOwnItNextWhileTheOwnerCannot(By by) {
-        Choosing choosing = by.group().crowd(6);
+        StrategyFixture choosing = by.group().crowd(6);
         for (int key = 0; key < 50; key++) {
             String owner = by.next(choosing, key);
             choosing.recipient(owner).fits = false;
             String substitute = by.next(choosing, key);
-            assertThat(choosing.claim.verdict().passedOver())
+            assertThat(choosing.claim.result().skipped())
                     .containsExactly(
-                            new Verdict.Passed(choosing.member(owner), PassOver.TOO_LARGE));
+                            new DispatchResult.Skipped(
+                                    choosing.member(owner), SkipReason.TOO_LARGE));
             choosing.recipient(owner).fits = true;
             choosing.disconnect(owner);
             assertThat(by.next(choosing, key)).isEqualTo(substitute);
@@ -160,22 +161,22 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void saysWhenAMessageIsTooLargeForAll(By by) {
-        Choosing choosing = by.group().crowd(5);
+        StrategyFixture choosing = by.group().crowd(5);
         choosing.names().forEach(name -> choosing.recipient(name).fits = false);
         assertThat(by.next(choosing, 1)).isEqualTo("-");
         assertThat(choosing.claim.isTooLargeForAll()).isTrue();
-        assertThat(choosing.claim.passedOver()).isEqualTo(5);
+        assertThat(choosing.claim.skippedCount()).isEqualTo(5);
     }
 
     @ParameterizedTest
     @EnumSource
     void keepsForAnOwnerThatKeepsItsTurn(By by) {
-        Choosing choosing = by.group(OfflineMembers.KEEP).crowd(4);
+        StrategyFixture choosing = by.group(OfflineMembers.KEEP).crowd(4);
         String owner = by.next(choosing, 9);
         choosing.recipient(owner).persistent = true;
         choosing.disconnect(owner);
         assertThat(by.next(choosing, 9)).isEqualTo(owner);
-        assertThat(choosing.claim.epoch()).isEqualTo(Claim.KEPT);
+        assertThat(choosing.claim.epoch()).isEqualTo(DispatchAttempt.QUEUED_OFFLINE);
         assertThat(choosing.next(by.message(choosing, 0, 9)))
                 .as("QoS 0 is not kept")
                 .isNotEqualTo(owner)
@@ -185,17 +186,17 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void linesUpByWhatItHashes(By by) {
-        Choosing choosing = by.group();
-        Object line = choosing.strategy.line(by.message(choosing, 1, 1));
-        assertThat(choosing.strategy.line(by.message(choosing, 1, 1))).isEqualTo(line);
-        assertThat(choosing.strategy.line(by.message(choosing, 1, 2))).isNotEqualTo(line);
+        StrategyFixture choosing = by.group();
+        Object line = choosing.strategy.queueKey(by.message(choosing, 1, 1));
+        assertThat(choosing.strategy.queueKey(by.message(choosing, 1, 1))).isEqualTo(line);
+        assertThat(choosing.strategy.queueKey(by.message(choosing, 1, 2))).isNotEqualTo(line);
         assertThat(choosing.strategy.hasAffinity()).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource
     void hasNobodyInAnEmptyRotation(By by) {
-        Choosing choosing = by.group().join("a");
+        StrategyFixture choosing = by.group().join("a");
         choosing.disconnect("a");
         assertThat(by.next(choosing, 1)).isEqualTo("-");
         assertThat(choosing.claim.awaited()).isNull();
@@ -205,21 +206,21 @@ class HashTest {
     /** While the rules change, shards choose by both among the same members. */
     @Test
     void isNotMisledByWhatKeySharedFound() {
-        Choosing choosing = By.KEY.group().join("a");
+        StrategyFixture choosing = By.KEY.group().join("a");
         Candidate zero = choosing.member("a");
         choosing.renew(zero, Grant.of(0, false, false, 0, 2), zero.keys());
         Message message = By.KEY.message(choosing, 1, 1);
         Roster roster = choosing.roster();
         long hash = choosing.publisher("p").hash();
-        Claim claim = choosing.claim.reset(message);
-        Rendezvous.Suitable acknowledges = Key.of(RoutingKey.BY_CLIENT_ID, "p", hash);
+        DispatchAttempt claim = choosing.claim.reset(message);
+        Rendezvous.Eligibility acknowledges = MessageKey.of(RoutingKey.BY_CLIENT_ID, "p", hash);
         assertThat(Rendezvous.choose(roster, hash, acknowledges, claim)).isNull();
-        assertThat(Rendezvous.choose(roster, hash, Rendezvous.Suitable.EVERYBODY, claim))
+        assertThat(Rendezvous.choose(roster, hash, Rendezvous.Eligibility.ALL, claim))
                 .isSameAs(zero);
         assertThat(Rendezvous.choose(roster, hash, acknowledges, claim)).isNull();
     }
 
-    private static List<String> owners(By by, Choosing choosing) {
+    private static List<String> owners(By by, StrategyFixture choosing) {
         return IntStream.range(0, KEYS).mapToObj(i -> by.next(choosing, i)).toList();
     }
 }

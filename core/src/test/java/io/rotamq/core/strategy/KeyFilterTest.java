@@ -50,7 +50,7 @@ class KeyFilterTest {
     @Test
     void takesEveryKeyWithoutGlobs() {
         assertThat(KeyFilter.of(List.of()).matches("x")).isTrue();
-        assertThat(KeyFilter.of(List.of("x", "*"))).isSameAs(KeyFilter.EVERY_KEY);
+        assertThat(KeyFilter.of(List.of("x", "*"))).isSameAs(KeyFilter.ALL_KEYS);
     }
 
     @Test

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** What key_shared asks of a member besides owning the key. */
 class KeySharedTest {
-    private final Choosing choosing =
-            new Choosing(
+    private final StrategyFixture choosing =
+            new StrategyFixture(
                     new Choice(
                             StrategyName.KEY_SHARED,
                             InitialPick.RANDOM,
@@ -38,7 +38,7 @@ class KeySharedTest {
 
     @Test
     void givesAKeyThatIsTooLongOnlyToMembersThatTakeEveryKey() {
-        String longest = "a".repeat(Key.LONGEST);
+        String longest = "a".repeat(MessageKey.MAXIMUM_LENGTH);
         join("some", "a*");
         assertThat(choosing.next("p", longest)).isEqualTo("some");
         assertThat(choosing.next("p", longest + "a")).isEqualTo("-");
@@ -54,7 +54,7 @@ class KeySharedTest {
         for (int i = 0; i < 2; i++) {
             assertThat(choosing.next("p", "other")).isEqualTo("-");
             assertThat(choosing.claim.isKeyFiltered()).isTrue();
-            assertThat(choosing.claim.verdict()).isEqualTo(new Verdict.KeyFiltered());
+            assertThat(choosing.claim.result()).isEqualTo(new DispatchResult.KeyFiltered());
         }
         assertThat(choosing.next("p", "ship")).isEqualTo("ship");
         assertThat(choosing.claim.isKeyFiltered()).isFalse();
@@ -87,12 +87,12 @@ class KeySharedTest {
         assertThat(choosing.next("p", "k")).isEqualTo("-");
         assertThat(choosing.claim.isKeyFiltered()).isFalse();
         assertThat(choosing.claim.isTooLargeForAll()).isFalse();
-        assertThat(choosing.claim.verdict())
+        assertThat(choosing.claim.result())
                 .isEqualTo(
-                        new Verdict.Nobody(
+                        new DispatchResult.NoMember(
                                 List.of(
-                                        new Verdict.Passed(
-                                                choosing.member("zero"), PassOver.QOS_TOO_LOW))));
+                                        new DispatchResult.Skipped(
+                                                choosing.member("zero"), SkipReason.QOS_TOO_LOW))));
         choosing.join("one", 1);
         for (int i = 0; i < 20; i++) {
             assertThat(choosing.next("p", "k" + i)).isEqualTo("one");

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class LeastInflightTest {
-    private final Choosing choosing = new Choosing(StrategyName.LEAST_INFLIGHT);
+    private final StrategyFixture choosing = new StrategyFixture(StrategyName.LEAST_INFLIGHT);
 
     @Test
     void goesInTurnWhileAllAreAlike() {
@@ -84,9 +84,9 @@ class LeastInflightTest {
         choosing.crowd(20);
         choosing.names().forEach(choosing::fill);
         assertThat(choosing.next("p")).isEqualTo("-");
-        assertThat(choosing.claim.verdict().passedOver())
+        assertThat(choosing.claim.result().skipped())
                 .hasSize(20)
-                .extracting(Verdict.Passed::member)
+                .extracting(DispatchResult.Skipped::member)
                 .doesNotHaveDuplicates();
         open("m17", 1);
         assertThat(choosing.next("p")).isEqualTo("m17");

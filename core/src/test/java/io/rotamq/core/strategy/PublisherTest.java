@@ -13,18 +13,18 @@ class PublisherTest {
     void keepsABookmarkForEachStrategy() {
         Strategy one = new RoundRobin();
         Strategy other = new RoundRobin();
-        Bookmark first = publisher.bookmark(one);
-        assertThat(publisher.bookmark(other)).isNotSameAs(first);
-        assertThat(publisher.bookmark(one)).isSameAs(first);
+        PublisherCursor first = publisher.cursor(one);
+        assertThat(publisher.cursor(other)).isNotSameAs(first);
+        assertThat(publisher.cursor(one)).isSameAs(first);
     }
 
     @Test
     void forgetsGroupsThatEnded() {
         List<Strategy> lasting = new ArrayList<>();
-        List<Bookmark> bookmarks = new ArrayList<>();
+        List<PublisherCursor> bookmarks = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             Strategy strategy = new RoundRobin();
-            Bookmark bookmark = publisher.bookmark(strategy);
+            PublisherCursor bookmark = publisher.cursor(strategy);
             if (i % 1_000 == 0) {
                 lasting.add(strategy);
                 bookmarks.add(bookmark);
@@ -32,9 +32,9 @@ class PublisherTest {
                 strategy.retire();
             }
         }
-        assertThat(publisher.bookmarks()).isLessThan(200);
+        assertThat(publisher.cursors()).isLessThan(200);
         for (int i = 0; i < lasting.size(); i++) {
-            assertThat(publisher.bookmark(lasting.get(i))).isSameAs(bookmarks.get(i));
+            assertThat(publisher.cursor(lasting.get(i))).isSameAs(bookmarks.get(i));
         }
     }
 }

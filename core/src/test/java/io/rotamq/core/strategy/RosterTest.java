@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RosterTest {
     private static final int CROWD = 50_000;
 
-    private final Choosing choosing = new Choosing(StrategyName.ROUND_ROBIN_PER_GROUP);
+    private final StrategyFixture choosing =
+            new StrategyFixture(StrategyName.ROUND_ROBIN_PER_GROUP);
 
     @Test
     void keepsTheOrderOfJoiningHoweverOftenMembersComeAndGo() {
@@ -65,7 +66,7 @@ class RosterTest {
         Candidate a = choosing.member("a");
         choosing.renew(a, a.grant(), a.keys());
         assertThat(choosing.roster().stamp()).isNotEqualTo(stamp);
-        Roster other = new Choosing(StrategyName.RANDOM).join("a", "b").roster();
+        Roster other = new StrategyFixture(StrategyName.RANDOM).join("a", "b").roster();
         assertThat(other.stamp()).isNotEqualTo(choosing.roster().stamp());
     }
 
@@ -73,7 +74,7 @@ class RosterTest {
     @ParameterizedTest
     @EnumSource
     void changesAsFastWithManyMembersAsWithFew(StrategyName name) {
-        Choosing crowd = new Choosing(name);
+        StrategyFixture crowd = new StrategyFixture(name);
         assertTimeout(
                 Duration.ofSeconds(20),
                 () -> {
@@ -95,7 +96,7 @@ class RosterTest {
     @ParameterizedTest
     @EnumSource
     void isWholeForThoseWhoReadItWhileItChanges(StrategyName name) throws Exception {
-        Choosing crowd = new Choosing(name).crowd(1_500);
+        StrategyFixture crowd = new StrategyFixture(name).crowd(1_500);
         AtomicBoolean over = new AtomicBoolean();
         AtomicInteger chosen = new AtomicInteger();
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
@@ -113,7 +114,7 @@ class RosterTest {
         assertThat(chosen.get()).isPositive();
     }
 
-    private static void change(Choosing crowd, AtomicInteger chosen) {
+    private static void change(StrategyFixture crowd, AtomicInteger chosen) {
         Random random = new Random(5);
         for (int i = 0; i < 1_500 || chosen.get() < 1_000; i++) {
             String name = "m" + random.nextInt(700);
@@ -128,8 +129,9 @@ class RosterTest {
         }
     }
 
-    private static void read(Choosing crowd, int seed, AtomicBoolean over, AtomicInteger chosen) {
-        Claim claim = new Claim(Messages.of(1, 0), seed);
+    private static void read(
+            StrategyFixture crowd, int seed, AtomicBoolean over, AtomicInteger chosen) {
+        DispatchAttempt claim = new DispatchAttempt(Messages.of(1, 0), seed);
         Publisher publisher = new Publisher("reader-" + seed);
         while (!over.get()) {
             Roster roster = crowd.roster();
@@ -140,8 +142,8 @@ class RosterTest {
             }
             chosen.incrementAndGet();
             long last = 0;
-            for (int i = 0; i < roster.turns(); i++) {
-                long place = roster.turn(i).place();
+            for (int i = 0; i < roster.rotationSize(); i++) {
+                long place = roster.inRotation(i).place();
                 if (place <= last) {
                     throw new AssertionError("out of order");
                 }
@@ -153,8 +155,8 @@ class RosterTest {
     private String turns() {
         StringBuilder names = new StringBuilder();
         Roster roster = choosing.roster();
-        for (int i = 0; i < roster.turns(); i++) {
-            names.append(roster.turn(i).recipient().clientId());
+        for (int i = 0; i < roster.rotationSize(); i++) {
+            names.append(roster.inRotation(i).recipient().clientId());
         }
         return names.toString();
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RoundRobinTest {
-    private final Choosing choosing = new Choosing(StrategyName.ROUND_ROBIN);
+    private final StrategyFixture choosing = new StrategyFixture(StrategyName.ROUND_ROBIN);
 
     @Test
     void givesEachPublisherEveryMemberInTurn() {
@@ -67,14 +67,14 @@ class RoundRobinTest {
     void forgetsAPublisherWithItsConnection() {
         choosing.join("a", "b");
         Publisher publisher = choosing.publisher("p");
-        Bookmark bookmark = publisher.bookmark(choosing.strategy);
-        assertThat(publisher.bookmark(choosing.strategy)).isSameAs(bookmark);
-        assertThat(new Publisher("p").bookmark(choosing.strategy)).isNotSameAs(bookmark);
+        PublisherCursor bookmark = publisher.cursor(choosing.strategy);
+        assertThat(publisher.cursor(choosing.strategy)).isSameAs(bookmark);
+        assertThat(new Publisher("p").cursor(choosing.strategy)).isNotSameAs(bookmark);
     }
 
     private void startAt(String name) {
         while (!choosing.next("p").equals(name)) {
-            assertThat(choosing.roster().turns()).isPositive();
+            assertThat(choosing.roster().rotationSize()).isPositive();
         }
     }
 }

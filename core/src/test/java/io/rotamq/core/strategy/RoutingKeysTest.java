@@ -69,10 +69,10 @@ class RoutingKeysTest {
 
     @Test
     void findsLongAndEmptyValues() {
-        user("long", "x".repeat(Key.LONGEST));
+        user("long", "x".repeat(MessageKey.MAXIMUM_LENGTH));
         user("empty", "");
         user("schlüssel", "ja");
-        assertThat(userProperty("long")).hasSize(Key.LONGEST);
+        assertThat(userProperty("long")).hasSize(MessageKey.MAXIMUM_LENGTH);
         assertThat(userProperty("empty")).isEmpty();
         assertThat(userProperty("schlüssel")).isEqualTo("ja");
     }
@@ -87,7 +87,7 @@ class RoutingKeysTest {
         Message message = message("a/b");
         RoutingKeys byTopic = new RoutingKeys(RoutingKey.BY_TOPIC);
         RoutingKeys byLevel = new RoutingKeys(new RoutingKey.TopicLevel(2));
-        Key key = byTopic.of(message);
+        MessageKey key = byTopic.of(message);
         assertThat(byTopic.of(message)).isSameAs(key);
         assertThat(byLevel.of(message).text()).isEqualTo("b");
         assertThat(byTopic.of(message)).isEqualTo(key);

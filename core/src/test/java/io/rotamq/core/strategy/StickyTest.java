@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StickyTest {
-    private Choosing choosing = sticky(InitialPick.RANDOM, OfflineMembers.SKIP);
+    private StrategyFixture choosing = sticky(InitialPick.RANDOM, OfflineMembers.SKIP);
 
     @ParameterizedTest
     @EnumSource
@@ -42,10 +42,10 @@ class StickyTest {
 
     @Test
     void picksByHashLikeTheStrategiesOfThatName() {
-        Choosing byClient = sticky(InitialPick.HASH_CLIENTID, OfflineMembers.SKIP).crowd(50);
-        Choosing byTopic = sticky(InitialPick.HASH_TOPIC, OfflineMembers.SKIP).crowd(50);
-        Choosing hashClient = new Choosing(StrategyName.HASH_CLIENTID).crowd(50);
-        Choosing hashTopic = new Choosing(StrategyName.HASH_TOPIC).crowd(50);
+        StrategyFixture byClient = sticky(InitialPick.HASH_CLIENTID, OfflineMembers.SKIP).crowd(50);
+        StrategyFixture byTopic = sticky(InitialPick.HASH_TOPIC, OfflineMembers.SKIP).crowd(50);
+        StrategyFixture hashClient = new StrategyFixture(StrategyName.HASH_CLIENTID).crowd(50);
+        StrategyFixture hashTopic = new StrategyFixture(StrategyName.HASH_TOPIC).crowd(50);
         for (int i = 0; i < 20; i++) {
             assertThat(byClient.next("p" + i, "t")).isEqualTo(hashClient.next("p" + i, "t"));
             assertThat(byTopic.next("p" + i, "t" + i)).isEqualTo(hashTopic.next("q", "t" + i));
@@ -59,8 +59,8 @@ class StickyTest {
         choosing.fill(own);
         assertThat(choosing.next("p", 3)).isEqualTo("---");
         assertThat(choosing.claim.awaited()).isSameAs(choosing.member(own));
-        assertThat(choosing.claim.verdict())
-                .isEqualTo(new Verdict.Awaits(choosing.member(own), List.of()));
+        assertThat(choosing.claim.result())
+                .isEqualTo(new DispatchResult.AwaitsOwner(choosing.member(own), List.of()));
         choosing.relieve(own);
         assertThat(choosing.next("p")).isEqualTo(own);
     }
@@ -115,7 +115,7 @@ class StickyTest {
         choosing.recipient(own).persistent = true;
         choosing.disconnect(own);
         assertThat(choosing.next("p")).isEqualTo(own);
-        assertThat(choosing.claim.epoch()).isEqualTo(Claim.KEPT);
+        assertThat(choosing.claim.epoch()).isEqualTo(DispatchAttempt.QUEUED_OFFLINE);
         Message qos0 = choosing.message(0, "p", "t", Publish.NO_PROPERTIES);
         assertThat(choosing.next(qos0)).as("cannot be kept").isNotEqualTo(own);
         assertThat(choosing.next("p")).isEqualTo(own);
@@ -127,16 +127,16 @@ class StickyTest {
         Message two = choosing.message(1, "p", "t/2", Publish.NO_PROPERTIES);
         Message other = choosing.message(1, "q", "t/1", Publish.NO_PROPERTIES);
         Message later = Messages.from(new Publisher("p"), 1);
-        assertThat(choosing.strategy.line(one)).isEqualTo(choosing.strategy.line(two));
-        assertThat(choosing.strategy.line(one)).isNotEqualTo(choosing.strategy.line(other));
-        assertThat(choosing.strategy.line(later))
+        assertThat(choosing.strategy.queueKey(one)).isEqualTo(choosing.strategy.queueKey(two));
+        assertThat(choosing.strategy.queueKey(one)).isNotEqualTo(choosing.strategy.queueKey(other));
+        assertThat(choosing.strategy.queueKey(later))
                 .as("the client's next connection stands behind what waits of this one")
-                .isEqualTo(choosing.strategy.line(one));
+                .isEqualTo(choosing.strategy.queueKey(one));
         assertThat(choosing.strategy.hasAffinity()).isTrue();
     }
 
-    private static Choosing sticky(InitialPick pick, OfflineMembers offline) {
+    private static StrategyFixture sticky(InitialPick pick, OfflineMembers offline) {
         Choice choice = new Choice(StrategyName.STICKY, pick, RoutingKey.BY_CLIENT_ID);
-        return new Choosing(choice, offline);
+        return new StrategyFixture(choice, offline);
     }
 }

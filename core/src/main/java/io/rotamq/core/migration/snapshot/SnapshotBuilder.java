@@ -5,7 +5,7 @@ import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.Custody;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
@@ -41,7 +41,7 @@ public final class SnapshotBuilder {
     /** Deliveries are restored in the order in which they are added. */
     public void delivery(
             Message message,
-            DeliveryRecord.Terms terms,
+            DeliveryRecord.Options terms,
             String group,
             DeliveryRecord.Stage stage,
             int packetId) {
@@ -65,12 +65,12 @@ public final class SnapshotBuilder {
     public Luggage session(SessionRecord current, @Nullable Will will, Luggage.Past past) {
         SessionRecord record =
                 new SessionRecord(
-                        Luggage.SESSION, clientId, current.expiry(), current.away(), will);
+                        Luggage.SESSION, clientId, current.expiry(), current.offlineSince(), will);
         return build(record.withUsername(current.username()), past);
     }
 
     /** Only the messages, for a node that has the session already. */
-    public Luggage messagesOnly(Custody custody) {
+    public Luggage messagesOnly(MigrationState custody) {
         return build(
                 new SessionRecord(Luggage.SESSION, clientId, 0, 0, null, custody),
                 Luggage.Past.NONE);

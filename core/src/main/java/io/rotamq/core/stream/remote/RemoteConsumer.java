@@ -35,7 +35,7 @@ final class RemoteConsumer implements StreamConsumer {
     /** By identifier, in the order of sending. */
     private final LinkedHashMap<Long, DeliveryListener> unsettled = new LinkedHashMap<>();
 
-    private KeyFilter keys = KeyFilter.EVERY_KEY;
+    private KeyFilter keys = KeyFilter.ALL_KEYS;
     private List<Dispatched> batch = new ArrayList<>();
     private int batchBytes;
     private long lastId;

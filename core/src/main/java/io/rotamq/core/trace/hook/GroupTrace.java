@@ -2,7 +2,7 @@ package io.rotamq.core.trace.hook;
 
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Candidate;
-import io.rotamq.core.strategy.Claim;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent;
@@ -26,27 +26,27 @@ public final class GroupTrace {
             StrategyName strategy,
             Message message,
             @Nullable Candidate chosen,
-            Claim claim) {
+            DispatchAttempt attempt) {
         String client = chosen == null ? null : chosen.recipient().clientId();
         boolean watched = tracer.watches(message, client);
-        for (int i = 0; i < claim.passedOver() && !watched; i++) {
-            watched = tracer.watches(message, claim.passed(i).recipient().clientId());
+        for (int i = 0; i < attempt.skippedCount() && !watched; i++) {
+            watched = tracer.watches(message, attempt.skipped(i).recipient().clientId());
         }
         if (!watched) {
             return;
         }
         EventBuilder event = tracer.event(Step.CHOOSE).message(message).group(group).client(client);
         List<TraceEvent.PassedOver> listed = new ArrayList<>();
-        for (int i = 0; i < claim.passedOver(); i++) {
-            String member = claim.passed(i).recipient().clientId();
+        for (int i = 0; i < attempt.skippedCount(); i++) {
+            String member = attempt.skipped(i).recipient().clientId();
             event.involving(member);
             if (i < MAX_LISTED) {
-                listed.add(new TraceEvent.PassedOver(member, TraceEvent.label(claim.reason(i))));
+                listed.add(new TraceEvent.PassedOver(member, TraceEvent.label(attempt.reason(i))));
             }
         }
         event.with(Field.STRATEGY, strategy)
                 .with(Field.PASSED_OVER, listed)
-                .with(Field.COUNT, claim.passedOver())
+                .with(Field.COUNT, attempt.skippedCount())
                 .record();
     }
 }

@@ -1,0 +1,89 @@
+package io.rotamq.core.route;
+
+import io.rotamq.core.index.Ranked;
+import io.rotamq.core.index.Ranks;
+import io.rotamq.core.share.Group;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The destinations of one topic filter: its groups, and the shards and other nodes with plain
+ * subscribers. Immutable; adding or removing a group is cheap however many there are.
+ */
+public final class Route {
+    public static final Route NONE = new Route(0, 0, Ranks.none());
+
+    private final long shards;
+    private final long peers;
+    private final Ranks<Entry> groups;
+
+    /** Built on first use; racing threads build equal arrays. */
+    private Group @Nullable [] array;
+
+    private Route(long shards, long peers, Ranks<Entry> groups) {
+        this.shards = shards;
+        this.peers = peers;
+        this.groups = groups;
+    }
+
+    /**
+     * A group in a route.
+     *
+     * @param place orders the groups by creation
+     */
+    public record Entry(long place, Group group) implements Ranked {}
+
+    /** Bit set of shard indexes. */
+    public long shards() {
+        return shards;
+    }
+
+    /** Bit set of slots of other nodes. */
+    public long peers() {
+        return peers;
+    }
+
+    /** The caller must not modify the array. */
+    public Group[] groups() {
+        Group[] built = array;
+        if (built == null) {
+            built = new Group[groups.size()];
+            for (int i = 0; i < built.length; i++) {
+                built[i] = groups.get(i).group();
+            }
+            array = built;
+        }
+        return built;
+    }
+
+    public Route withShard(int shard) {
+        return (shards & 1L << shard) != 0 ? this : new Route(shards | 1L << shard, peers, groups);
+    }
+
+    /** Null if no destination remains. */
+    public @Nullable Route withoutShard(int shard) {
+        return new Route(shards & ~(1L << shard), peers, groups).orNull();
+    }
+
+    public Route withPeer(int slot) {
+        return (peers & 1L << slot) != 0 ? this : new Route(shards, peers | 1L << slot, groups);
+    }
+
+    /** Null if no destination remains. */
+    public @Nullable Route withoutPeer(int slot) {
+        return new Route(shards, peers & ~(1L << slot), groups).orNull();
+    }
+
+    public Route with(Entry group) {
+        return new Route(shards, peers, groups.with(group));
+    }
+
+    /** Null if no destination remains. */
+    public @Nullable Route without(Entry group) {
+        int at = groups.find(group.place());
+        return at < 0 ? this : new Route(shards, peers, groups.without(at)).orNull();
+    }
+
+    private @Nullable Route orNull() {
+        return shards == 0 && peers == 0 && groups.size() == 0 ? null : this;
+    }
+}

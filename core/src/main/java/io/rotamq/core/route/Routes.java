@@ -1,0 +1,351 @@
+package io.rotamq.core.route;
+
+import io.rotamq.core.index.TopicTrie;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.SharingPermission;
+import io.rotamq.core.port.SharingSettings;
+import io.rotamq.core.port.SharingSettings.GroupRules;
+import io.rotamq.core.retry.FailureCounts;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.KeyOwnerResolver;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.source.GroupSources;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Recipient;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.Arrays;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's routing table: for each topic filter, the groups, and the shards and other nodes with
+ * plain subscribers. All shards read it without a lock, and any may write it. A change is visible
+ * to every later match once the call returns, so the SUBACK can then be sent.
+ */
+public final class Routes {
+    /** Held from the check of a group's member limit until the new member has joined. */
+    public final Object admission = new Object();
+
+    private final TopicTrie<Route> trie;
+    private final AtomicLong generations = new AtomicLong();
+
+    /**
+     * Keyed by share name and filter. Written under the trie's lock, so that a group and its route
+     * agree.
+     */
+    private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
+
+    private final int shards;
+    private final GroupSources sources = new GroupSources();
+    private final FailureCounts failures = new FailureCounts();
+    private volatile GroupRules rules;
+    private volatile SharingPermission permission;
+
+    /** Set before the shards start. */
+    private Announcer announcer = Announcer.NOBODY;
+
+    private @Nullable KeyOwnerResolver keyOwnerResolver;
+
+    public Routes(SharingSettings sharing, int shards, long seed) {
+        this.trie = new TopicTrie<>(seed);
+        this.rules = sharing.groups();
+        this.permission = SharingPermission.forAll(sharing.enabled());
+        this.shards = shards;
+    }
+
+    /**
+     * Sets the listener that publishes local subscriptions to other nodes; call before the shards
+     * start.
+     */
+    public void announceTo(Announcer listener) {
+        announcer = listener;
+    }
+
+    /** Sets who decides which node owns a group's key queues; call before the shards start. */
+    public void keyOwnerResolver(KeyOwnerResolver resolver) {
+        keyOwnerResolver = resolver;
+    }
+
+    /** The counts of failed deliveries, for all groups of the node. */
+    public FailureCounts failures() {
+        return failures;
+    }
+
+    /** Returns a subscription generation that was never used on this node. */
+    public long nextGeneration() {
+        return generations.incrementAndGet();
+    }
+
+    /** Makes all later generations greater than {@code after}. */
+    public void startGenerations(long after) {
+        generations.set(after);
+    }
+
+    /**
+     * Increases with every change. A cached match is valid while the epoch read before it is
+     * current.
+     */
+    public long epoch() {
+        return trie.epoch();
+    }
+
+    /** The groups that are durable subscriptions. */
+    public GroupSources sources() {
+        return sources;
+    }
+
+    public int groups() {
+        return groups.size();
+    }
+
+    /** Everything that a topic matches now. */
+    public Match match(TopicName topic) {
+        Collector collector = new Collector();
+        trie.match(topic, collector);
+        return new Match(collector.shards, collector.peers, collector.groups);
+    }
+
+    /** The group with that share name and filter; null if it has no member. */
+    public @Nullable Group group(String shareName, TopicFilter filter) {
+        Route.Entry entry = groups.get(identity(shareName, filter));
+        return entry == null ? null : entry.group();
+    }
+
+    /** Calls {@code sink} with every group. */
+    public void forEachGroup(Consumer<Group> sink) {
+        groups.values().forEach(entry -> sink.accept(entry.group()));
+    }
+
+    /** A share name contains no slash, so the key is unambiguous. */
+    private static String identity(String shareName, TopicFilter filter) {
+        return shareName + '/' + filter;
+    }
+
+    private static String identity(SubscriptionFilter filter) {
+        return identity(String.valueOf(filter.shareName()), filter.filter());
+    }
+
+    public void addShard(TopicFilter filter, int shard) {
+        trie.update(filter, route -> (route == null ? Route.NONE : route).withShard(shard));
+        announcer.plain(filter, shard, true);
+    }
+
+    public void countPersistent(Subscription subscription, int change) {
+        if (subscription.session().isDurable() && subscription.grant().qos() > 0) {
+            announcer.persistent(subscription.filter().filter(), change);
+        }
+    }
+
+    public void removeShard(TopicFilter filter, int shard) {
+        trie.update(filter, route -> route == null ? null : route.withoutShard(shard));
+        announcer.plain(filter, shard, false);
+    }
+
+    /** Adds the node in that peer slot to those with plain subscribers for the filter. */
+    public void addPeer(TopicFilter filter, int slot) {
+        trie.update(filter, route -> (route == null ? Route.NONE : route).withPeer(slot));
+    }
+
+    public void removePeer(TopicFilter filter, int slot) {
+        trie.update(filter, route -> route == null ? null : route.withoutPeer(slot));
+    }
+
+    /** Adds a local session to a group, which is created if necessary. */
+    public Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
+        Member member =
+                admit(filter, session, grant, keys, created -> created.group().join(created));
+        announcer.present(member);
+        sources.membersChanged(member.group().toString());
+        return member;
+    }
+
+    /**
+     * Adds a session of any node to a group, which is created if necessary.
+     *
+     * @param admits must {@linkplain Group#admit admit} the new member to its group
+     */
+    public Member admit(
+            SubscriptionFilter filter,
+            Recipient session,
+            Grant grant,
+            KeyFilter keys,
+            Consumer<Member> admits) {
+        return addMember(filter, group -> member(group, session, grant, keys), admits);
+    }
+
+    private static Member member(Group group, Recipient session, Grant grant, KeyFilter keys) {
+        Member created = new Member(group, session, grant);
+        created.keys(keys);
+        return created;
+    }
+
+    /** Announces that a member has connected, disconnected or subscribed again. */
+    public void memberChanged(Member member) {
+        announcer.present(member);
+        sources.membersChanged(member.group().toString());
+    }
+
+    /** The settings that the group has, or would have if it existed. */
+    public GroupSettings settingsOf(SubscriptionFilter filter) {
+        return rules.settingsOf(String.valueOf(filter.shareName()), filter.filter().toString());
+    }
+
+    public SharingPermission permission() {
+        return permission;
+    }
+
+    public void permit(SharingPermission next) {
+        permission = next;
+    }
+
+    /**
+     * Replaces the group rules. Calls {@code sink} with each changed group and its previous
+     * settings.
+     */
+    public void reconfigure(GroupRules next, BiConsumer<Group, GroupSettings> sink) {
+        rules = next;
+        forEachGroup(
+                group -> {
+                    GroupSettings before = group.settings();
+                    String filter = group.filter().toString();
+                    if (group.reconfigure(next.settingsOf(group.shareName(), filter))) {
+                        sink.accept(group, before);
+                    }
+                });
+    }
+
+    private Member addMember(
+            SubscriptionFilter filter, Function<Group, Member> member, Consumer<Member> joins) {
+        Member[] created = new Member[1];
+        trie.update(
+                filter.filter(),
+                before -> {
+                    Route route = before == null ? Route.NONE : before;
+                    Route.Entry entry = groups.get(identity(filter));
+                    boolean isNew = entry == null;
+                    Route.Entry of = entry == null ? createGroup(filter) : entry;
+                    created[0] = member.apply(of.group());
+                    joins.accept(created[0]);
+                    // An existing group leaves the route, and so the epoch, unchanged.
+                    return isNew ? route.with(of) : route;
+                });
+        return created[0];
+    }
+
+    private Route.Entry createGroup(SubscriptionFilter filter) {
+        int owner = Math.floorMod(filter.hashCode() * 0x9E37_79B9 >>> 7, shards);
+        String shareName = String.valueOf(filter.shareName());
+        Group group =
+                Group.create(
+                        shareName, filter.filter(), owner, settingsOf(filter), keyOwnerResolver);
+        Route.Entry entry = new Route.Entry(nextGeneration(), group);
+        groups.put(identity(filter), entry);
+        // The rules may have changed before the group became visible to other threads.
+        group.reconfigure(settingsOf(filter));
+        return entry;
+    }
+
+    /** Removes the member from its group; true if it was the last, which ends the group. */
+    public boolean leave(Member member) {
+        Group group = member.group();
+        boolean[] last = new boolean[1];
+        trie.update(
+                group.filter(),
+                route -> {
+                    last[0] = group.leave(member);
+                    if (!last[0]) {
+                        return route;
+                    }
+                    Route.Entry entry = groups.remove(identity(group.shareName(), group.filter()));
+                    return route == null || entry == null ? route : route.without(entry);
+                });
+        if (member.recipient().isLocal()) {
+            announcer.left(member);
+            sources.membersChanged(group.toString());
+        }
+        return last[0];
+    }
+
+    /**
+     * The destinations of a topic.
+     *
+     * @param shards bit set of the shards with plain subscribers
+     * @param peers bit set of the slots of other nodes with plain subscribers
+     */
+    public record Match(long shards, long peers, Group[] groups) {
+        /** This match without the given group, named as {@code $share/name/filter}. */
+        public Match without(String group) {
+            return new Match(
+                    shards,
+                    peers,
+                    Arrays.stream(groups)
+                            .filter(each -> !each.toString().equals(group))
+                            .toArray(Group[]::new));
+        }
+
+        public boolean isEmpty() {
+            return shards == 0 && peers == 0 && groups.length == 0;
+        }
+    }
+
+    private static final class Collector implements Consumer<Route> {
+        private static final Group[] NONE = {};
+        private long shards;
+        private long peers;
+        private Group[] groups = NONE;
+
+        @Override
+        public void accept(Route route) {
+            shards |= route.shards();
+            peers |= route.peers();
+            if (groups.length == 0) {
+                groups = route.groups();
+            } else if (route.groups().length > 0) {
+                int at = groups.length;
+                groups = Arrays.copyOf(groups, at + route.groups().length);
+                System.arraycopy(route.groups(), 0, groups, at, route.groups().length);
+            }
+        }
+    }
+
+    /**
+     * Receives the changes of local subscriptions that other nodes must learn. Called on the
+     * session's shard, after the change.
+     */
+    public interface Announcer {
+        /** For a standalone node. */
+        Announcer NOBODY =
+                new Announcer() {
+                    @Override
+                    public void plain(TopicFilter filter, int shard, boolean subscribed) {}
+
+                    @Override
+                    public void present(Member member) {}
+
+                    @Override
+                    public void left(Member member) {}
+                };
+
+        /** A shard has gained its first plain subscriber for a filter, or lost its last. */
+        void plain(TopicFilter filter, int shard, boolean subscribed);
+
+        /** The number of a filter's plain subscriptions whose messages are stored has changed. */
+        default void persistent(TopicFilter filter, int change) {}
+
+        /** A member has joined, or its options or connection status have changed. */
+        void present(Member member);
+
+        /** A member has left its group. */
+        void left(Member member);
+    }
+}

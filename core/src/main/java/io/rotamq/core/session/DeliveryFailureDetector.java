@@ -1,0 +1,162 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.retry.Failure;
+import io.rotamq.core.retry.FailureCounts;
+import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.share.DispatchFence;
+import io.rotamq.core.share.Member;
+import io.rotamq.mqtt.ReasonCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a group member's failed delivery attempts: an acknowledgement that is overdue, and the
+ * message that most likely ended a connection. Owned by the session's shard.
+ *
+ * <p>Only one delivery fails per connection, so that prefetched messages do not share the fate of a
+ * poison message. As a rule it is the oldest, which a sequential worker was processing. A
+ * concurrent worker may die of a later one, so an oldest delivery with a clean record is spared if
+ * another has repeatedly gone unacknowledged.
+ */
+final class DeliveryFailureDetector {
+    private static final EventType FAILING = EventType.warning("delivery_keeps_failing");
+
+    /** A message that was unacknowledged on this many lost connections becomes a suspect. */
+    private static final int REPEATED = 3;
+
+    private final Session session;
+    private final SessionPort port;
+    private final InflightTable inflight;
+    private final FailureCounts counts;
+
+    /**
+     * The oldest delivery with an acknowledgement timeout, and the time when it became the oldest.
+     */
+    private @Nullable InflightDelivery timed;
+
+    private long timedSince;
+    private boolean timedOut;
+    private long withdrawnEpoch = DispatchFence.NO_EPOCH;
+
+    DeliveryFailureDetector(
+            Session session, SessionPort port, InflightTable inflight, FailureCounts counts) {
+        this.session = session;
+        this.port = port;
+        this.inflight = inflight;
+        this.counts = counts;
+    }
+
+    /**
+     * Disconnects a member whose acknowledgement is overdue. Polled, so that a delivery needs no
+     * timer and a timeout that is set later applies to a worker that hangs already.
+     *
+     * @return whether to poll again
+     */
+    boolean checkAckTimeout(long now) {
+        InflightDelivery oldest = session.isOnline() ? inflight.first() : null;
+        while (oldest != null && ackTimeout(oldest) == 0) {
+            oldest = oldest.next;
+        }
+        if (oldest != timed) {
+            timed = oldest;
+            timedSince = now;
+        } else if (oldest != null && now - timedSince >= ackTimeout(oldest)) {
+            timedOut = true;
+            port.meter().count(Counter.ACK_TIMEOUTS);
+            port.disconnect(
+                    session,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "no acknowledgement within sharing.ack-timeout ("
+                            + ackTimeout(oldest)
+                            + " ms) for "
+                            + subscription(oldest));
+        }
+        return session.isOnline() && hasSharedInFlight();
+    }
+
+    private static long ackTimeout(InflightDelivery delivery) {
+        Member member = delivery.member;
+        return member == null || !delivery.isOnWire()
+                ? 0
+                : member.group().settings().retry().ackTimeout();
+    }
+
+    /**
+     * Counts the failed attempt, and withdraws its message from the session if it keeps failing.
+     */
+    void connectionEnded(UnfinishedDeliveries unfinished) {
+        FailureReason reason = timedOut ? FailureReason.ACK_TIMEOUT : FailureReason.DISCONNECTED;
+        InflightDelivery failed = timedOut ? timed : likeliestCause();
+        timed = null;
+        timedOut = false;
+        Member member = failed == null ? null : failed.member;
+        if (failed == null || member == null || member.hasLeft()) {
+            return;
+        }
+        int attempts = counts.countFailure(subscription(failed), failed.message);
+        RetryPolicy policy = member.group().settings().retry();
+        // A QoS 2 exchange can only be completed by this session [MQTT-4.8.2-4].
+        boolean withdrawn =
+                failed.qos == 1
+                        && (policy.isExhausted(attempts) || policy.delayAfter(attempts) > 0);
+        if (withdrawn || attempts >= REPEATED) {
+            port.meter()
+                    .event(
+                            FAILING,
+                            member.group(),
+                            "attempt %s (%s) by %s, publisher %s, topic %s"
+                                    .formatted(
+                                            attempts,
+                                            reason.label(),
+                                            session.clientId(),
+                                            failed.message.publisher().clientId(),
+                                            failed.message.topic()));
+        }
+        if (withdrawn) {
+            withdrawnEpoch = session.window().epoch();
+            unfinished.withdraw(member, failed, new Failure(attempts, reason, session.clientId()));
+        }
+    }
+
+    /**
+     * Whether a delivery was withdrawn under that window epoch, so that later ones must follow it
+     * back.
+     */
+    boolean wasWithdrawn(long epoch) {
+        return epoch == withdrawnEpoch;
+    }
+
+    private @Nullable InflightDelivery likeliestCause() {
+        if (counts.isStopped() || !hasSharedInFlight()) {
+            return null;
+        }
+        InflightDelivery likeliest = null;
+        int toBeat = 0;
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            int times = o.isOnWire() ? counts.countUnacknowledged(subscription(o), o.message) : 0;
+            if (likeliest == null && times > 0) {
+                likeliest = o;
+                toBeat = times > 1 ? Integer.MAX_VALUE : REPEATED - 1;
+            } else if (times > toBeat) {
+                likeliest = o;
+                toBeat = times;
+            }
+        }
+        return likeliest;
+    }
+
+    private boolean hasSharedInFlight() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String subscription(InflightDelivery delivery) {
+        return delivery.member == null ? session.clientId() : delivery.member.group().toString();
+    }
+}

@@ -1,0 +1,106 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Notifies a session's groups, and other nodes, when its connection or credit changes. Owned by the
+ * session's shard.
+ */
+final class GroupNotifier {
+    private final Session session;
+    private final Collection<Subscription> subscriptions;
+    private final SessionPort port;
+    private final Routes routes;
+
+    /**
+     * Whether other nodes were told of less credit than the session may have, and need an update.
+     */
+    private boolean creditUpdateDue;
+
+    GroupNotifier(
+            Session session,
+            Collection<Subscription> subscriptions,
+            SessionPort port,
+            Routes routes) {
+        this.session = session;
+        this.subscriptions = subscriptions;
+        this.port = port;
+        this.routes = routes;
+    }
+
+    /** Updates the groups' rotations after the session has connected or disconnected. */
+    void refreshRotations() {
+        forEach(
+                member -> {
+                    member.group().refresh(member);
+                    routes.memberChanged(member);
+                });
+    }
+
+    /**
+     * Asks each group with a backlog to dispatch again, because its available members have changed.
+     */
+    void requestDispatch() {
+        forEach(
+                member -> {
+                    if (member.group().pending() > 0) {
+                        port.requestDispatch(member.group());
+                    }
+                });
+    }
+
+    /**
+     * Tells the groups with a backlog, on this node and others, that the member has credit again.
+     */
+    void creditAvailable() {
+        forEach(
+                member -> {
+                    routes.sources().creditAvailable(member.group().toString());
+                    if (member.group().pending() > 0) {
+                        port.requestDispatch(member);
+                    }
+                });
+        sendDueCreditUpdate();
+    }
+
+    /** Other nodes were told that the session has no credit, and must be told when it has. */
+    void markCreditUpdateDue() {
+        creditUpdateDue = true;
+    }
+
+    void sendDueCreditUpdate() {
+        if (creditUpdateDue) {
+            creditUpdateDue = false;
+            port.sendCreditUpdate(session);
+        }
+    }
+
+    /**
+     * The groups that must get this session's messages back before they dispatch to a successor.
+     */
+    List<Group> orderedGroups() {
+        List<Group> groups = new ArrayList<>(0);
+        forEach(
+                member -> {
+                    if (member.group().ordersAcrossMembers()) {
+                        groups.add(member.group());
+                    }
+                });
+        return groups;
+    }
+
+    private void forEach(Consumer<Member> sink) {
+        for (Subscription subscription : subscriptions) {
+            Member member = subscription.member();
+            if (member != null) {
+                sink.accept(member);
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session that gets one copy of a topic's messages through its plain subscriptions.
+ *
+ * @param ownMessagesGrant the grant for the client's own messages, which omits its No Local
+ *     subscriptions; null if none remains
+ */
+record PlainSubscriber(Session session, Grant grant, @Nullable Grant ownMessagesGrant) {
+    /** Null if No Local excludes the message. */
+    @Nullable Grant grantFor(Message message) {
+        return grant.noLocal() && session.clientId().equals(message.publisher().clientId())
+                ? ownMessagesGrant
+                : grant;
+    }
+}

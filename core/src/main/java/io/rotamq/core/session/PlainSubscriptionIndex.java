@@ -1,0 +1,225 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.index.Ranks;
+import io.rotamq.core.index.TopicCache;
+import io.rotamq.core.index.TopicTrie;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes the plain (non-shared) subscriptions of one shard's sessions. A message reaches the shard
+ * once, and is fanned out here into one copy per session or per subscription, as configured.
+ * Matches are cached by topic until the subscriptions change. Owned by the shard.
+ */
+public final class PlainSubscriptionIndex {
+    /** Estimated bytes per session in a cached match. */
+    private static final int TARGET = 32;
+
+    private final TopicTrie<Ranks<Subscription>> trie;
+    private final TopicCache<PlainSubscriber[]> cache = new TopicCache<>();
+    private final Routes routes;
+    private final int shard;
+    private final boolean merge;
+
+    /** Null unless the ACL applies to each delivery. */
+    private final @Nullable Authorizer deliveryAcl;
+
+    public PlainSubscriptionIndex(Routes routes, int shard, boolean merge, long seed) {
+        this(routes, shard, merge, seed, Authorizer.ALLOW_ALL);
+    }
+
+    public PlainSubscriptionIndex(
+            Routes routes, int shard, boolean merge, long seed, Authorizer authorizer) {
+        this.deliveryAcl = authorizer.filtersDeliveries() ? authorizer : null;
+        this.trie = new TopicTrie<>(seed);
+        this.routes = routes;
+        this.shard = shard;
+        this.merge = merge;
+    }
+
+    /** Delivers a message to every session that has a matching plain subscription. */
+    public void deliver(Message message) {
+        for (PlainSubscriber target : resolve(message.topic())) {
+            if (!mayReceive(target.session(), message.topic())) {
+                continue;
+            }
+            Grant grant = target.grantFor(message);
+            if (grant != null) {
+                target.session().deliver(message, grant);
+            } else if (target.session().state().isTraced(message)) {
+                target.session().state().trace(message, target.grant(), null).excluded();
+            }
+        }
+    }
+
+    /**
+     * Whether a QoS 1 or 2 message on the topic would have to be stored for a session of this
+     * shard. Any thread may ask, since it bypasses the cache; it may miss a session that is just
+     * becoming durable.
+     */
+    public boolean hasDurableSubscriber(TopicName topic) {
+        return hasSubscriber(topic, Session::isDurable);
+    }
+
+    /**
+     * Whether a matching session of this shard has no memory to queue a QoS 1 or 2 message; any
+     * thread.
+     */
+    public boolean lacksMemory(TopicName topic) {
+        return hasSubscriber(topic, session -> session.lacksMemory() && mayReceive(session, topic));
+    }
+
+    boolean mayReceive(Session session, TopicName topic) {
+        return deliveryAcl == null
+                || deliveryAcl.receive(session.identity(), topic)
+                        instanceof Authorizer.Decision.Allowed;
+    }
+
+    private boolean hasSubscriber(TopicName topic, Predicate<Session> which) {
+        boolean[] found = new boolean[1];
+        trie.match(
+                topic,
+                all -> {
+                    for (int i = 0; i < all.size() && !found[0]; i++) {
+                        Subscription each = all.get(i);
+                        found[0] = each.grant().qos() > 0 && which.test(each.session());
+                    }
+                });
+        return found[0];
+    }
+
+    /**
+     * Adds a subscription.
+     *
+     * @param replaced the client's earlier subscription to the same filter, if any
+     */
+    public void put(Subscription subscription, @Nullable Subscription replaced) {
+        TopicFilter filter = subscription.filter().filter();
+        Ranks<Subscription> after =
+                trie.update(filter, before -> with(without(before, replaced), subscription));
+        routes.countPersistent(subscription, 1);
+        if (replaced != null) {
+            routes.countPersistent(replaced, -1);
+        }
+        if (after != null && after.size() == 1) {
+            routes.addShard(filter, shard);
+        }
+    }
+
+    List<Grant> grants(Session session, Message message) {
+        return Arrays.stream(resolve(message.topic()))
+                .filter(
+                        target ->
+                                target.session() == session && mayReceive(session, message.topic()))
+                .map(target -> target.grantFor(message))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The grants of a session's subscriptions that match a topic, before No Local is applied. */
+    public List<Grant> matching(Session session, TopicName topic) {
+        return Arrays.stream(resolve(topic))
+                .filter(target -> target.session() == session && mayReceive(session, topic))
+                .map(PlainSubscriber::grant)
+                .toList();
+    }
+
+    public void remove(Subscription subscription) {
+        TopicFilter filter = subscription.filter().filter();
+        Ranks<Subscription> after = trie.update(filter, before -> without(before, subscription));
+        if (after == null) {
+            routes.removeShard(filter, shard);
+        }
+        routes.countPersistent(subscription, -1);
+    }
+
+    private PlainSubscriber[] resolve(TopicName topic) {
+        PlainSubscriber[] known = cache.get(topic, trie.epoch());
+        if (known != null) {
+            return known;
+        }
+        List<Subscription> matching = new ArrayList<>();
+        int[] filters = new int[1];
+        trie.match(
+                topic,
+                subscriptions -> {
+                    filters[0]++;
+                    subscriptions.forEach(matching::add);
+                });
+        // A session subscribes to a filter only once, so a single filter leaves nothing to merge.
+        PlainSubscriber[] targets = merge && filters[0] > 1 ? merged(matching) : separate(matching);
+        cache.put(topic, targets, (long) TARGET * matching.size());
+        return targets;
+    }
+
+    private static PlainSubscriber[] separate(List<Subscription> matching) {
+        PlainSubscriber[] targets = new PlainSubscriber[matching.size()];
+        for (int i = 0; i < targets.length; i++) {
+            targets[i] = single(matching.get(i));
+        }
+        return targets;
+    }
+
+    private static PlainSubscriber single(Subscription subscription) {
+        Grant grant = subscription.grant();
+        return new PlainSubscriber(subscription.session(), grant, grant.noLocal() ? null : grant);
+    }
+
+    private static PlainSubscriber[] merged(List<Subscription> matching) {
+        Map<Session, List<Subscription>> bySession = new LinkedHashMap<>();
+        for (Subscription s : matching) {
+            bySession.computeIfAbsent(s.session(), session -> new ArrayList<>(2)).add(s);
+        }
+        return bySession.entrySet().stream()
+                .map(entry -> target(entry.getKey(), entry.getValue()))
+                .toArray(PlainSubscriber[]::new);
+    }
+
+    private static PlainSubscriber target(Session session, List<Subscription> parts) {
+        List<Subscription> foreign = parts.stream().filter(s -> !s.grant().noLocal()).toList();
+        Grant own = foreign.isEmpty() ? null : merge(foreign);
+        return new PlainSubscriber(session, merge(parts), own);
+    }
+
+    /** One copy at the highest QoS with all identifiers [MQTT-3.3.4-2] [MQTT-3.3.4-4]. */
+    private static Grant merge(List<Subscription> parts) {
+        if (parts.size() == 1) {
+            return parts.getFirst().grant();
+        }
+        List<Grant> grants = parts.stream().map(Subscription::grant).toList();
+        return new Grant(
+                grants.stream().mapToInt(Grant::qos).max().orElse(0),
+                grants.stream().anyMatch(Grant::noLocal),
+                grants.stream().anyMatch(Grant::retainAsPublished),
+                grants.stream().flatMapToInt(g -> Arrays.stream(g.identifiers())).toArray(),
+                grants.stream().flatMapToLong(g -> Arrays.stream(g.generations())).toArray());
+    }
+
+    private static Ranks<Subscription> with(
+            @Nullable Ranks<Subscription> before, Subscription subscription) {
+        Ranks<Subscription> others = before == null ? Ranks.none() : before;
+        return others.with(subscription);
+    }
+
+    /** Null if no subscription remains. */
+    private static @Nullable Ranks<Subscription> without(
+            @Nullable Ranks<Subscription> before, @Nullable Subscription subscription) {
+        int at = before == null || subscription == null ? -1 : before.find(subscription.place());
+        if (before == null || at < 0) {
+            return before;
+        }
+        return before.size() == 1 ? null : before.without(at);
+    }
+}

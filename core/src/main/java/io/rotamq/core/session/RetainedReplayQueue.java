@@ -1,0 +1,109 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.index.Replay;
+import io.rotamq.core.port.Connection;
+import io.rotamq.core.retained.RetainedReplay;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The retained messages still to be sent to a session's new subscriptions, one replay per SUBSCRIBE
+ * filter. Owned by the session's shard.
+ */
+final class RetainedReplayQueue {
+    /**
+     * Beyond this many unfinished replays, a new replay replaces earlier ones of the same filter.
+     */
+    private static final int MANY_REPLAYS = 1_000;
+
+    private final Deque<RetainedReplay> replays = new ArrayDeque<>(0);
+    private final SessionPort port;
+    private final SendQuota quota;
+    private final DeliverySender sender;
+    private final SessionState state;
+
+    RetainedReplayQueue(
+            SessionState state, SessionPort port, SendQuota quota, DeliverySender sender) {
+        this.state = state;
+        this.port = port;
+        this.quota = quota;
+        this.sender = sender;
+    }
+
+    boolean isEmpty() {
+        return replays.isEmpty();
+    }
+
+    /** Queues the retained messages for a subscription. */
+    void add(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
+        if (replays.size() >= MANY_REPLAYS) {
+            // A client that keeps subscribing without reading must not accumulate replays.
+            stop(filter);
+        }
+        replays.add(new RetainedReplay(filter, retained, grant, false));
+    }
+
+    /** Cancels the replays of a removed subscription [MQTT-3.10.4-2]. */
+    void stop(SubscriptionFilter filter) {
+        replays.removeIf(
+                replay -> {
+                    boolean stops = replay.filter().equals(filter);
+                    if (stops) {
+                        state.execute(new SessionChange.ReplayFinished(replay));
+                    }
+                    return stops;
+                });
+    }
+
+    /** Adds a recovered replay, which continues when the client connects. */
+    void restore(RetainedReplay replay) {
+        replays.add(replay);
+    }
+
+    /** Stores the unfinished replays of a durable session, so that they survive a restart. */
+    void record() {
+        if (!state.writer.isDurable()) {
+            return;
+        }
+        for (RetainedReplay replay : replays) {
+            if (replay.id() == 0 && replay.grant().qos() > 0) {
+                state.execute(new SessionChange.ReplayRecorded(replay, state.writer.nextId()));
+            }
+        }
+    }
+
+    /** Forgets all replays of an ended session; their records are deleted with the session's. */
+    void clear() {
+        replays.clear();
+    }
+
+    /** Sends one message or removes a finished replay; false if the client can take no more now. */
+    boolean sendNext(Connection to) {
+        RetainedReplay replay = replays.getFirst();
+        Message message = replay.peek(port.now());
+        if (message == null) {
+            replays.removeFirst();
+            state.execute(new SessionChange.ReplayFinished(replay));
+            return true;
+        }
+        if (!state.subscriptions.mayReceive(message)) {
+            replay.advance();
+            return true;
+        }
+        boolean usesCredit = replay.grant().qosOf(message) > 0;
+        if (!to.isWritable() || (usesCredit && !quota.take())) {
+            sender.blockIfFull(to);
+            return false;
+        }
+        replay.advance();
+        sender.send(to, new QueuedDelivery(message, replay.grant(), null, null, null), true);
+        if (usesCredit && state.writer.isDurable()) {
+            state.execute(new SessionChange.ReplayAdvanced(replay, message.topic()));
+        }
+        return true;
+    }
+}

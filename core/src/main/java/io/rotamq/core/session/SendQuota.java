@@ -1,0 +1,86 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.strategy.Window;
+
+/**
+ * The send quota of the current connection: how many more QoS 1 and 2 deliveries the client's
+ * Receive Maximum allows. A free credit is either in the {@link Window}, where groups on any shard
+ * can claim it, or spare: held back for this session's own resends and queued messages. Owned by
+ * the session's shard.
+ */
+final class SendQuota {
+    private final Session session;
+    private final Window window = new Window();
+    private int limit;
+    private int spare;
+
+    SendQuota(Session session) {
+        this.session = session;
+    }
+
+    Window window() {
+        return window;
+    }
+
+    /** Starts a connection. All credit is spare until {@link #open}. */
+    void begin(int receiveMaximum) {
+        limit = receiveMaximum;
+        spare = receiveMaximum;
+    }
+
+    /** Opens the window with the credit that resuming the session did not use. */
+    void open() {
+        window.open(spare);
+        spare = 0;
+    }
+
+    /**
+     * The connection has closed. The window looks full rather than offline, so that groups do not
+     * choose a successor before they have their messages back.
+     *
+     * @param used credits of the deliveries in flight
+     * @return the number of claimed credits whose messages have not reached this session yet
+     */
+    int suspend(int used) {
+        int unclaimed = window.suspend() + spare;
+        spare = 0;
+        return limit - unclaimed - used;
+    }
+
+    void close() {
+        window.close();
+    }
+
+    /** Takes a credit for a message that is queued in this session; false if there is none. */
+    boolean take() {
+        return takeSpare() || window.claim() >= 0;
+    }
+
+    boolean takeSpare() {
+        if (spare == 0) {
+            return false;
+        }
+        spare--;
+        return true;
+    }
+
+    /** Holds back a returned or unused credit, because a queued message may need it. */
+    void addSpare() {
+        spare++;
+    }
+
+    /** Returns a credit to the window, and notifies the groups if the window was full. */
+    void release() {
+        if (window.release()) {
+            session.creditAvailable();
+        }
+    }
+
+    void releaseSpare() {
+        if (session.isOnline()) {
+            for (; spare > 0; spare--) {
+                release();
+            }
+        }
+    }
+}

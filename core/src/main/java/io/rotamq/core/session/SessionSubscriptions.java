@@ -1,0 +1,185 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.trace.MatchedSubscription;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds one session's subscriptions in order of creation, and keeps the node's indexes and groups
+ * in step with them. Owned by the session's shard.
+ */
+final class SessionSubscriptions {
+    private final Session session;
+    private final SessionPort port;
+    private final Routes routes;
+    private final PlainSubscriptionIndex plain;
+    private final SessionMemory memory;
+    private final Map<SubscriptionFilter, Subscription> subscriptions = new LinkedHashMap<>();
+
+    SessionSubscriptions(
+            Session session,
+            SessionPort port,
+            Routes routes,
+            PlainSubscriptionIndex plain,
+            SessionMemory memory) {
+        this.session = session;
+        this.port = port;
+        this.routes = routes;
+        this.plain = plain;
+        this.memory = memory;
+    }
+
+    @Nullable Subscription get(SubscriptionFilter filter) {
+        return subscriptions.get(filter);
+    }
+
+    Collection<Subscription> values() {
+        return subscriptions.values();
+    }
+
+    /**
+     * The session's member in a group or, if it has unsubscribed, a stand-in that has already left.
+     * Null if the group does not exist.
+     */
+    @Nullable Member memberOrFormer(SubscriptionFilter filter, Grant grant) {
+        Subscription subscription = subscriptions.get(filter);
+        if (subscription != null) {
+            return subscription.member();
+        }
+        Group group = group(filter);
+        return group == null ? null : group.formerMember(session, grant);
+    }
+
+    private @Nullable Group group(SubscriptionFilter filter) {
+        String shareName = filter.shareName();
+        return shareName == null ? null : routes.group(shareName, filter.filter());
+    }
+
+    /** Whether there is memory for a subscription, which may replace another. */
+    boolean hasMemoryFor(SubscriptionFilter filter, KeyFilter keys) {
+        return subscriptions.containsKey(filter)
+                ? memory.hasRoomFor(keys.size())
+                : memory.hasRoomFor(filter, keys.size());
+    }
+
+    /** Whether the filter's group, if there is one, accepts another member. */
+    boolean groupAccepts(SubscriptionFilter filter) {
+        Group group = group(filter);
+        return group == null || group.acceptsMember(session.clientId());
+    }
+
+    /**
+     * Whether the current settings would refuse the subscription if it were new. A restored one is
+     * kept anyway, so that lowering a limit loses neither queued messages nor a group.
+     */
+    boolean exceedsLimits(SubscriptionFilter filter) {
+        CoreSettings settings = port.settings();
+        Group group = group(filter);
+        return routes.permission().refuses(filter)
+                || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
+                || (group != null && group.isAtMemberLimit())
+                || subscriptions.size() >= settings.limits().maximumSubscriptions()
+                || memory.isOverBudget();
+    }
+
+    /** Adds or replaces a subscription without checking limits. */
+    void put(SubscriptionRecord record) {
+        SubscriptionRecord.Options options = record.options();
+        Grant grant =
+                Grant.of(
+                        options.qos(),
+                        options.noLocal(),
+                        options.retainAsPublished(),
+                        record.identifier(),
+                        record.generation());
+        SubscriptionFilter filter = record.filter();
+        KeyFilter keys = KeyFilter.of(record.keys());
+        Subscription before = subscriptions.get(filter);
+        if (before == null) {
+            memory.add(filter);
+        }
+        memory.add(keys.size());
+        Member member = before == null ? null : before.member();
+        if (member != null) {
+            memory.remove(member.keys().size());
+            member.group().resubscribe(member, grant, keys);
+            routes.memberChanged(member);
+        } else if (filter.isShared()) {
+            member = routes.join(filter, session, grant, keys);
+        }
+        index(new Subscription(session, filter, grant, member, record.since()), before);
+    }
+
+    private void index(Subscription subscription, @Nullable Subscription before) {
+        subscriptions.put(subscription.filter(), subscription);
+        Member member = subscription.member();
+        if (member == null) {
+            plain.put(subscription, before);
+        } else if (member.group().pending() > 0) {
+            port.requestDispatch(member.group());
+        }
+        if (before == null) {
+            port.meter().count(Counter.SUBSCRIBED);
+        }
+    }
+
+    /** Removes a subscription, also from its index or group. */
+    void remove(SubscriptionFilter filter) {
+        Subscription subscription = Objects.requireNonNull(subscriptions.remove(filter));
+        port.meter().count(Counter.UNSUBSCRIBED);
+        memory.remove(subscription.filter());
+        Member member = subscription.member();
+        if (member != null) {
+            memory.remove(member.keys().size());
+        }
+        if (member == null) {
+            plain.remove(subscription);
+        } else if (routes.leave(member)) {
+            port.groupEnded(member.group());
+        } else if (member.group().pending() > 0) {
+            // Messages that waited for this member can now go to others.
+            port.requestDispatch(member.group());
+        }
+    }
+
+    boolean mayReceive(Message message) {
+        return plain.mayReceive(session, message.topic());
+    }
+
+    List<Grant> plainGrants(Message message) {
+        return plain.grants(session, message);
+    }
+
+    List<MatchedSubscription> describe(Grant grant) {
+        return Arrays.stream(grant.generations()).mapToObj(this::describe).toList();
+    }
+
+    private MatchedSubscription describe(long generation) {
+        for (Subscription each : subscriptions.values()) {
+            if (each.generation() == generation) {
+                int[] identifiers = each.grant().identifiers();
+                return new MatchedSubscription(
+                        each.filter().toString(),
+                        identifiers.length == 0 ? null : identifiers[0],
+                        generation,
+                        each.grant().qos());
+            }
+        }
+        return new MatchedSubscription(null, null, generation, null);
+    }
+}

@@ -1,0 +1,407 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.migration.snapshot.SnapshotBuilder;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.retry.Failure;
+import io.rotamq.core.session.InflightDelivery.Stage;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.session.SessionChange.Disposition;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.DispatchFence;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.KeyLock;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Disposes of the deliveries that a session will not complete here, because it disconnects, leaves
+ * a group, loses a permission, migrates or ends. They are returned to their groups where QoS
+ * allows, and otherwise counted as dropped. Owned by the session's shard.
+ */
+final class UnfinishedDeliveries {
+    private final Session session;
+    private final SessionPort port;
+    private final SessionState state;
+    private final InflightTable inflight;
+    private final SendQueue queue;
+
+    /**
+     * The queued deliveries in the latest migration snapshot; null unless another node may have it.
+     */
+    private @Nullable Set<QueuedDelivery> snapshotted;
+
+    UnfinishedDeliveries(Session session, SessionPort port, SessionState state) {
+        this.session = session;
+        this.port = port;
+        this.state = state;
+        this.inflight = state.inflight;
+        this.queue = state.queue;
+    }
+
+    /**
+     * After a disconnection, offers unacknowledged QoS 1 deliveries to the other members of their
+     * groups.
+     */
+    void offerToGroups() {
+        Returns returns = new Returns(port);
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            Member member = o.member;
+            if (member != null && o.qos == 1 && o.offer == null && mayGoToOthers(o, member)) {
+                offer(o, member, returns);
+            }
+        }
+        // These were queued under an earlier policy and have had no credit since, or the process
+        // stopped before it could return them.
+        returnQueued(member -> member.hasLeft() || !member.queuesWhileOffline(), returns);
+        returns.send();
+    }
+
+    /**
+     * Returns a failing delivery to its group for good, so that a resumed session does not get it
+     * again at once. If the group preserves order, the member's other messages are returned too,
+     * since they would overtake it.
+     */
+    void withdraw(Member member, InflightDelivery failed, Failure failure) {
+        boolean ordered = member.group().ordersAcrossMembers();
+        DispatchFence fence =
+                new DispatchFence(
+                        port,
+                        ordered ? List.of(member.group()) : List.of(),
+                        DispatchFence.NO_EPOCH,
+                        0);
+        Returns returns = new Returns(port);
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o == failed || (ordered && o.member == member && o.qos == 1)) {
+                state.execute(new SessionChange.Finished(o, Disposition.RETURNED));
+                state.traceReturn(o, failure.reason().label());
+                returns.add(
+                        member,
+                        backlogEntry(o.asQueued()).withFailure(o == failed ? failure : null));
+            }
+        }
+        returnQueued(other -> ordered && other == member, returns);
+        returns.send();
+        fence.lift();
+    }
+
+    /**
+     * After the member has left, a delivery is offered only if it locks a key, which would stay
+     * blocked.
+     */
+    private static boolean mayGoToOthers(InflightDelivery delivery, Member member) {
+        return member.hasLeft() ? delivery.keyLock != null : !member.queuesWhileOffline();
+    }
+
+    private void offer(InflightDelivery delivery, Member member, Returns returns) {
+        RedeliveryOffer offer = new RedeliveryOffer(session, delivery.packetId);
+        delivery.offer = offer;
+        state.traceReturn(delivery, "disconnected");
+        returns.add(
+                member, new BacklogEntry(delivery.message, offer, delivery.keyLock, delivery.ref));
+    }
+
+    /**
+     * Returns an offline member's deliveries after its group's policy has stopped queueing for it.
+     */
+    void returnOffline(Member member) {
+        if (snapshotted != null) {
+            return;
+        }
+        Returns returns = new Returns(port);
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member == member && o.qos == 1 && o.offer == null) {
+                offer(o, member, returns);
+            }
+        }
+        returnQueued(other -> other == member, returns);
+        returns.send();
+    }
+
+    private void returnQueued(Predicate<Member> whose, Returns returns) {
+        if (!queue.hasShared()) {
+            return;
+        }
+        for (QueuedDelivery queued :
+                dequeue(w -> w.member() != null && whose.test(w.member()), Disposition.RETURNED)) {
+            Member member = Objects.requireNonNull(queued.member());
+            returns.add(member, backlogEntry(queued));
+        }
+    }
+
+    private List<QueuedDelivery> dequeue(Predicate<QueuedDelivery> which, Disposition disposition) {
+        return state.execute(SessionCommands.dequeue(state, which, disposition));
+    }
+
+    /** Returns the queued deliveries of a member that has unsubscribed. */
+    void returnUnsubscribed(Member member) {
+        Returns returns = new Returns(port);
+        returnQueued(other -> other == member, returns);
+        returns.send();
+    }
+
+    /** Removes the deliveries that the client may no longer receive; see {@link Session#revoke}. */
+    void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
+        Predicate<Member> deniedMember =
+                m ->
+                        m.hasLeft()
+                                && deniedFilter.test(
+                                        new SubscriptionFilter(
+                                                m.group().shareName(), m.group().filter()));
+        Returns returns = new Returns(port);
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            boolean toBeResent = o.stage == Stage.PUBLISHED && !(session.isOnline() && o.credited);
+            if (toBeResent
+                    && (o.member == null
+                            ? deniedTopic.test(o.message.topic())
+                            : deniedMember.test(o.member))) {
+                revoke(o, returns);
+            }
+        }
+        returnQueued(deniedMember, returns);
+        for (QueuedDelivery each :
+                dequeue(
+                        w -> w.member() == null && deniedTopic.test(w.message().topic()),
+                        Disposition.DONE)) {
+            port.meter()
+                    .dropMessage(
+                            DropReason.NOT_AUTHORIZED, session, each.message(), session.clientId());
+        }
+        returns.send();
+    }
+
+    private void revoke(InflightDelivery delivery, Returns returns) {
+        RedeliveryOffer offer = delivery.offer;
+        if (offer != null && (delivery.ref == null || !offer.reclaim())) {
+            state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
+        } else if (delivery.member != null) {
+            delivery.offer = null;
+            end(delivery, returns);
+        } else {
+            state.execute(new SessionChange.Finished(delivery, Disposition.DONE));
+            port.meter()
+                    .dropMessage(
+                            DropReason.NOT_AUTHORIZED,
+                            session,
+                            delivery.message,
+                            session.clientId());
+        }
+    }
+
+    /** Notes that all current deliveries are in a snapshot for another node. */
+    void snapshotted() {
+        snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
+        queue.forEach(snapshotted::add);
+    }
+
+    /** The other node did not accept the snapshot, and the session continues here. */
+    void snapshotRejected() {
+        snapshotted = null;
+    }
+
+    /**
+     * The other node may have an earlier snapshot, so queued plain messages must still be
+     * forwarded.
+     */
+    void excludePlainFromSnapshot() {
+        if (snapshotted != null) {
+            snapshotted.removeIf(queued -> queued.member() == null);
+        }
+    }
+
+    void removeForwarded(List<QueuedDelivery> forwarded) {
+        Set<QueuedDelivery> which = Collections.newSetFromMap(new IdentityHashMap<>());
+        which.addAll(forwarded);
+        dequeue(which::contains, Disposition.DONE);
+    }
+
+    private boolean isInSnapshot(QueuedDelivery queued) {
+        return snapshotted != null && snapshotted.contains(queued);
+    }
+
+    /**
+     * The other node has the snapshot: removes its deliveries without returning or dropping them.
+     */
+    void snapshotAccepted() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            state.execute(new SessionChange.Finished(o, Disposition.DONE));
+            migrateLock(o.keyLock);
+        }
+        dequeue(this::isInSnapshot, Disposition.DONE).forEach(each -> migrateLock(each.keyLock()));
+        snapshotted = null;
+    }
+
+    /**
+     * It is unknown whether the other node has the snapshot. QoS 1 messages of groups stay, to be
+     * returned, and may be duplicated. No other message is delivered from here [MQTT-4.8.2-5].
+     */
+    void snapshotInDoubt() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member != null && o.qos == 1) {
+                port.meter().count(Counter.CLUSTER_UNCERTAIN);
+            }
+        }
+        for (QueuedDelivery queued :
+                dequeue(
+                        w -> isInSnapshot(w) && (w.member() == null || w.qos() == 2),
+                        Disposition.DONE)) {
+            Member member = queued.member();
+            if (member == null) {
+                port.meter()
+                        .dropMessage(
+                                DropReason.UNCERTAIN,
+                                session,
+                                queued.message(),
+                                session.clientId());
+            } else {
+                member.drop(DropReason.UNCERTAIN, port.meter(), queued.message());
+                unlock(queued.keyLock());
+            }
+        }
+        port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isInSnapshot).size());
+        snapshotted = null;
+    }
+
+    /** Moves the queued plain messages into a snapshot for the session's new owner. */
+    void movePlainTo(SnapshotBuilder builder) {
+        dequeue(w -> w.member() == null, Disposition.DONE)
+                .forEach(each -> SessionTransfer.addQueued(builder, each));
+    }
+
+    /** Returns the messages that groups assigned to the session after its snapshot was taken. */
+    void returnShared() {
+        Returns returns = new Returns(port);
+        returnQueued(_ -> true, returns);
+        returns.send();
+    }
+
+    /** The delivery continues on another node, and keeps its key locked. */
+    private void migrateLock(@Nullable KeyLock keyLock) {
+        if (keyLock != null) {
+            port.migrateLock(keyLock);
+        }
+    }
+
+    /** The session has ended: returns what other members may deliver, and drops the rest. */
+    void end() {
+        Returns returns = new Returns(port);
+        cancelOffers();
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            end(o, returns);
+        }
+        returnQueued(_ -> true, returns);
+        port.meter()
+                .dropMessages(
+                        DropReason.SESSION_ENDED,
+                        session,
+                        dequeue(_ -> true, Disposition.DONE).stream()
+                                .map(QueuedDelivery::message)
+                                .toList(),
+                        null);
+        returns.send();
+    }
+
+    /**
+     * An offered delivery relies on this session's record. If no member has taken it, the offer is
+     * cancelled and the message is returned normally. Otherwise the new holder deletes that record
+     * once it has written its own.
+     */
+    private void cancelOffers() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            RedeliveryOffer offer = o.offer;
+            if (offer != null && o.ref != null && offer.reclaim()) {
+                o.offer = null;
+            } else if (offer != null) {
+                state.execute(new SessionChange.Finished(o, Disposition.REASSIGNED));
+            }
+        }
+    }
+
+    /**
+     * The backlog entry for a returned delivery, whose store reference now belongs to the group.
+     */
+    private static BacklogEntry backlogEntry(QueuedDelivery queued) {
+        MessageRef ref = queued.ref();
+        return new BacklogEntry(
+                queued.message(), null, queued.keyLock(), ref == null ? null : ref.inBacklog());
+    }
+
+    /** Returns a message that reached a member which can no longer take it. */
+    void returnToGroup(Member member, QueuedDelivery queued) {
+        member.tally().countRedispatched();
+        MessageStore messageStore = port.messageStore();
+        if (messageStore != null) {
+            messageStore.toBacklog(queued.ref());
+        }
+        port.returnToGroup(member.group(), List.of(backlogEntry(queued)));
+    }
+
+    private void end(InflightDelivery delivery, Returns returns) {
+        Member member = delivery.member;
+        if (member != null && delivery.qos == 1) {
+            state.execute(new SessionChange.Finished(delivery, Disposition.RETURNED));
+            state.traceReturn(delivery, session.hasEnded() ? "session_ended" : "not_authorized");
+            returns.add(member, backlogEntry(delivery.asQueued()));
+            return;
+        }
+        state.execute(new SessionChange.Finished(delivery, Disposition.DONE));
+        if (delivery.stage == Stage.PUBLISHED && member != null) {
+            // It may have reached the client, so no other member may get it [MQTT-4.8.2-5].
+            member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), delivery.message);
+        } else if (delivery.stage == Stage.PUBLISHED) {
+            port.meter()
+                    .dropMessage(
+                            DropReason.SESSION_ENDED,
+                            session,
+                            delivery.message,
+                            session.clientId());
+        }
+        unlock(delivery.keyLock);
+    }
+
+    private void unlock(@Nullable KeyLock keyLock) {
+        if (keyLock != null) {
+            port.unlock(keyLock);
+        }
+    }
+
+    /**
+     * Collects the messages that a session returns at one time. Each group gets its messages in one
+     * batch, so that no newer message is dispatched between them.
+     */
+    private static final class Returns {
+        private final SessionPort port;
+        private final Map<Group, List<BacklogEntry>> byGroup = new LinkedHashMap<>();
+
+        Returns(SessionPort port) {
+            this.port = port;
+        }
+
+        void add(Member member, BacklogEntry entry) {
+            if (entry.offer()
+                    == null) { // An offered delivery is counted when it is taken, since the member
+                // may still resume it.
+                member.tally().countRedispatched();
+            }
+            byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(entry);
+        }
+
+        void send() {
+            byGroup.forEach(port::returnToGroup);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings.BacklogLimits;
+import io.rotamq.core.port.GroupSettings.Overflow;
+import io.rotamq.core.port.MemoryBudget;
+import java.util.Objects;
+
+/**
+ * Keeps backlogs within their limits: drops the oldest messages, and switches back-pressure on and
+ * off for a whole group or one routing key. Runs on the group's owner shard.
+ */
+final class BacklogLimiter {
+    private final GroupPort port;
+    private final BacklogAccounting accounting;
+    private final MemoryBudget memory;
+
+    BacklogLimiter(GroupPort port, BacklogAccounting accounting, MemoryBudget memory) {
+        this.port = port;
+        this.accounting = accounting;
+        this.memory = memory;
+    }
+
+    /** Drops the oldest messages if an addition has exceeded the backlog's limits. */
+    void enforceLimits(Group group) {
+        while (isOverfull(group)) {
+            BacklogQueue oldest = group.backlog.oldest();
+            if (oldest == null || isProtected(group, oldest)) {
+                break;
+            }
+            dropOldest(group, oldest, DropReason.BACKLOG_FULL);
+        }
+        group.backpressure().startTimer(port.now());
+    }
+
+    /** Under {@code reject_new} an acknowledged message stays, even beyond the bounds. */
+    private static boolean isProtected(Group group, BacklogQueue queue) {
+        return group.backlog.policy().settings().backlog().overflow() == Overflow.REJECT_NEW
+                && Objects.requireNonNull(queue.peek()).message().qos() > 0;
+    }
+
+    /** Applies the overflow policy if the backlog holds more than {@code share} bytes. */
+    void trim(Group group, long share) {
+        if (!group.quota.exceedsShare(share, memory)) {
+            return;
+        }
+        group.quota.setShare(share);
+        if (group.settings().backlog().overflow() == Overflow.SLOW
+                && !group.backpressure().hasTimedOut()) {
+            // Also without publishers: an idle backlog has slow-limit to drain, like any other.
+            group.backpressure().switchOn();
+            tick(group);
+        }
+        while (group.quota.dropsOldest() && group.quota.exceedsShare(share, memory)) {
+            dropOldest(group, Objects.requireNonNull(group.backlog.oldest()), DropReason.MEMORY);
+        }
+    }
+
+    private static boolean isOverfull(Group group) {
+        BacklogLimits limits = group.backlog.policy().settings().backlog();
+        return group.backlog.size() > limits.maximumMessages()
+                || group.pendingBytes() > limits.maximumBytes();
+    }
+
+    private void dropOldest(Group group, BacklogQueue queue, DropReason reason) {
+        BacklogEntry oldest = group.backlog.poll(queue);
+        if (oldest != null) {
+            accounting.discard(group, oldest, reason);
+        }
+        releaseIfDrained(group, queue);
+    }
+
+    /** Applies the per-key limits after a message was added to a key's queue. */
+    void enforceKeyLimits(Group group, BacklogQueue queue) {
+        BacklogLimits limits = group.backlog.policy().settings().backlog();
+        int size = queue.size();
+        if (limits.overflow() == Overflow.REJECT_NEW) {
+            if (size >= limits.maximumLaneMessages()) {
+                backpressureOf(group, queue).refuse();
+            }
+            return;
+        }
+        if (limits.overflow() == Overflow.SLOW && size >= group.watermarks.keyHigh(limits)) {
+            Backpressure backpressure = backpressureOf(group, queue);
+            if (!backpressure.hasTimedOut()) {
+                backpressure.switchOn();
+                backpressure.startTimer(port.now());
+            }
+        }
+        while (queue.size() > limits.maximumLaneMessages()) {
+            dropOldest(group, queue, DropReason.LANE_FULL);
+        }
+    }
+
+    private static int lowWater(Group group) {
+        BacklogLimits limits = group.backlog.policy().settings().backlog();
+        return limits.overflow() == Overflow.REJECT_NEW
+                ? limits.maximumLaneMessages() - 1
+                : group.watermarks.keyLow(limits);
+    }
+
+    private static Backpressure backpressureOf(Group group, BacklogQueue queue) {
+        Backpressure backpressure = queue.backpressure;
+        if (backpressure == null) {
+            backpressure = new Backpressure();
+            queue.backpressure = backpressure;
+            group.keyBackpressures().put(queue.key(), backpressure);
+        }
+        return backpressure;
+    }
+
+    /** Releases a key's back-pressure once its queue is short enough. */
+    void releaseIfDrained(Group group, BacklogQueue queue) {
+        Backpressure backpressure = queue.backpressure;
+        if (backpressure != null && queue.size() <= lowWater(group)) {
+            queue.backpressure = null;
+            group.keyBackpressures().remove(queue.key());
+            release(backpressure);
+        }
+    }
+
+    /** Releases the group's back-pressure once its backlog is small enough. */
+    void releaseIfDrained(Group group) {
+        BacklogLimits limits = group.settings().backlog();
+        group.watermarks.update();
+        boolean high = group.watermarks.isAboveLow(limits, memory);
+        if (high && limits.overflow() == Overflow.SLOW) {
+            return;
+        }
+        if (!high) {
+            group.quota.clearShare();
+            group.backpressure().timedOut(false);
+        }
+        release(group.backpressure());
+    }
+
+    /** Ends back-pressure that has not helped within its time limit. */
+    void tick(Group group) {
+        BacklogLimits limits = group.settings().backlog();
+        group.backpressure().startTimer(port.now());
+        limit(group.backpressure(), limits);
+        if (group.hasKeyBackpressure()) {
+            group.keyBackpressures().values().forEach(backpressure -> limit(backpressure, limits));
+        }
+    }
+
+    private void limit(Backpressure backpressure, BacklogLimits limits) {
+        if (backpressure.isOnFor(limits.slowLimit(), port.now())) {
+            backpressure.timedOut(true);
+            release(backpressure);
+        }
+    }
+
+    /**
+     * Releases the back-pressure of all keys, because the policy has changed or the group has
+     * ended.
+     */
+    void releaseAllKeys(Group group) {
+        if (group.hasKeyBackpressure()) {
+            group.backlog.all().forEach(queue -> queue.backpressure = null);
+            group.keyBackpressures().values().forEach(this::release);
+            group.keyBackpressures().clear();
+        }
+    }
+
+    private void release(Backpressure backpressure) {
+        if (backpressure.switchOff()) {
+            port.backpressureReleased(backpressure);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.rotamq.core.share;
+
+/**
+ * The back-pressure state of a group, or of one of its routing keys: while it is on, the publishers
+ * that feed it are slowed. The group's owner shard switches it on and off, any shard may switch on
+ * that of a whole group, and all shards read it.
+ */
+public final class Backpressure {
+    private volatile boolean on;
+    private volatile boolean refusing;
+    private volatile boolean timedOut;
+
+    /** When it was switched on, in milliseconds; 0 while it is off. Owner shard only. */
+    private long since;
+
+    /** Whether publishers are being slowed. */
+    public boolean isOn() {
+        return on;
+    }
+
+    /** Whether publishes are refused rather than slowed. */
+    boolean isRefusing() {
+        return refusing;
+    }
+
+    /**
+     * Whether slowing did not help within the time limit, so that the oldest messages are dropped
+     * instead.
+     */
+    boolean hasTimedOut() {
+        return timedOut;
+    }
+
+    void switchOn() {
+        on = true;
+    }
+
+    void refuse() {
+        refusing = true;
+    }
+
+    /** Starts the time limit, if it is on and the limit is not running yet. Owner shard only. */
+    void startTimer(long now) {
+        if (on && since == 0) {
+            since = Math.max(1, now);
+        }
+    }
+
+    /** Whether it has been on for at least {@code limit} milliseconds. Owner shard only. */
+    boolean isOnFor(long limit, long now) {
+        return on && since != 0 && now - since >= limit;
+    }
+
+    /** Switches it off; true if publishers were being slowed. Owner shard only. */
+    boolean switchOff() {
+        boolean was = on;
+        if (!was && !refusing) {
+            return false;
+        }
+        on = false;
+        refusing = false;
+        since = 0;
+        return was;
+    }
+
+    void timedOut(boolean now) {
+        if (timedOut != now) {
+            timedOut = now;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.session.SessionPort;
+import java.util.List;
+
+/**
+ * Pauses dispatch in order-preserving groups until a disconnected member has returned its messages,
+ * so that its successor does not receive newer ones first. Owned by the session's shard.
+ */
+public final class DispatchFence {
+    /** The epoch of a fence that waits for no claimed messages. */
+    public static final long NO_EPOCH = Long.MIN_VALUE;
+
+    private final SessionPort port;
+    private final List<Group> groups;
+    private final long epoch;
+    private int inTransit;
+
+    /**
+     * Pauses the groups until {@link #lift}.
+     *
+     * @param epoch the window epoch of the lost connection
+     * @param inTransit the number of credits claimed under that epoch whose messages have not
+     *     reached the session
+     */
+    public DispatchFence(SessionPort port, List<Group> groups, long epoch, int inTransit) {
+        this.port = port;
+        this.groups = groups;
+        this.epoch = epoch;
+        this.inTransit = inTransit;
+        groups.forEach(Group::pauseDispatch);
+    }
+
+    /**
+     * A claimed message has reached the session and was returned. The last one lifts the fence.
+     *
+     * @return whether the fence was lifted
+     */
+    public boolean claimArrived(long claimed) {
+        if (claimed != epoch || --inTransit > 0) {
+            return false;
+        }
+        lift();
+        return true;
+    }
+
+    /** Resumes the groups. Their owner shards see this after the returned messages. */
+    public void lift() {
+        groups.forEach(port::resumeDispatch);
+    }
+}

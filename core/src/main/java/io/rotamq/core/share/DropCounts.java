@@ -1,0 +1,49 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.port.DropReason;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts one group's dropped messages by reason. Any shard may count, with atomic operations, since
+ * drops need not be fast. Most groups never drop a message, so the counters are created on first
+ * use.
+ */
+@SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
+final class DropCounts {
+    private static final DropReason[] REASONS = DropReason.values();
+
+    private volatile @Nullable AtomicLongArray counts;
+
+    void count(DropReason reason) {
+        AtomicLongArray array = counts;
+        (array == null ? create() : array).getAndIncrement(reason.ordinal());
+    }
+
+    /** The counts of the reasons that have occurred. */
+    Map<DropReason, Long> byReason() {
+        AtomicLongArray array = counts;
+        if (array == null) {
+            return Map.of();
+        }
+        Map<DropReason, Long> map = new EnumMap<>(DropReason.class);
+        for (DropReason reason : REASONS) {
+            long count = array.get(reason.ordinal());
+            if (count > 0) {
+                map.put(reason, count);
+            }
+        }
+        return map;
+    }
+
+    private synchronized AtomicLongArray create() {
+        AtomicLongArray array = counts;
+        if (array == null) {
+            array = new AtomicLongArray(REASONS.length);
+            counts = array;
+        }
+        return array;
+    }
+}

@@ -1,0 +1,29 @@
+package io.rotamq.core.strategy;
+
+import java.util.List;
+
+/** A strategy's decision about one message, with the reasons that explain it. */
+public sealed interface DispatchResult {
+    /** The members that could not take the message, in the order in which they were tried. */
+    List<Skipped> skipped();
+
+    record Skipped(Candidate member, SkipReason reason) {}
+
+    record Chosen(Candidate member, List<Skipped> skipped) implements DispatchResult {}
+
+    /**
+     * The message waits for a member that is connected but full, to preserve affinity and order.
+     */
+    record AwaitsOwner(Candidate owner, List<Skipped> skipped) implements DispatchResult {}
+
+    /** No member accepts the message's routing key, so it is dropped. */
+    record KeyFiltered() implements DispatchResult {
+        @Override
+        public List<Skipped> skipped() {
+            return List.of();
+        }
+    }
+
+    /** No member can take the message now. */
+    record NoMember(List<Skipped> skipped) implements DispatchResult {}
+}
