@@ -28,7 +28,7 @@ export function clusterView(page) {
           "section.card",
           empty(
             "This broker is standalone",
-            "To share groups and sessions between nodes, enable the cluster settings on each; see docs/cluster.md.",
+            "To share groups and sessions between nodes, enable the cluster settings on each; see docs/operations/cluster.md.",
           ),
         ),
     );

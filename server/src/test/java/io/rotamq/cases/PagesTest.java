@@ -3,6 +3,7 @@ package io.rotamq.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.server.config.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,40 +21,43 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the manual against the repository: test names, case tags, links and drop reasons. */
+/** Checks the manual against the repository: names in the code, links and drop reasons. */
 class PagesTest {
     private static final Path ROOT = Path.of("..");
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*Test)(?:\\.(\\w+))?`");
+    private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w*)(?:\\.\\w+)?`");
+    private static final Pattern PACKAGE =
+            Pattern.compile(
+                    "`((?:bench|cluster|core|mqtt|replication|server|storage|tools|worker)(?:\\.[a-z0-9]+)+)`");
     private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
     private static final Pattern CASE_ROW = Pattern.compile("(?m)^- `(C\\d+)` ");
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"(C\\d+)\"\\)");
 
-    private static final Map<String, String> SOURCES = sources();
+    private static final List<Path> JAVA_FILES = javaFiles();
+    private static final Map<String, String> SOURCES =
+            JAVA_FILES.stream()
+                    .filter(file -> className(file).endsWith("Test"))
+                    .collect(
+                            Collectors.toMap(
+                                    PagesTest::className, PagesTest::read, String::concat));
 
-    private static Map<String, String> sources() {
-        try (Stream<Path> modules = Files.list(ROOT);
-                Stream<Path> files = modules.flatMap(PagesTest::testsOf)) {
-            return files.collect(
-                    Collectors.toMap(
-                            file -> file.getFileName().toString().replace(".java", ""),
-                            PagesTest::read,
-                            (one, other) -> one + other));
+    private static List<Path> javaFiles() {
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            List<Path> found = new ArrayList<>();
+            for (Path sources : modules.map(m -> m.resolve("src")).filter(Files::exists).toList()) {
+                try (Stream<Path> files = Files.walk(sources)) {
+                    files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
+                }
+            }
+            return found;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Stream<Path> testsOf(Path module) {
-        Path tests = module.resolve("src/test/java");
-        if (!Files.isDirectory(tests)) {
-            return Stream.empty();
-        }
-        try (Stream<Path> files = Files.walk(tests)) {
-            return files.filter(file -> file.toString().endsWith("Test.java")).toList().stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static String className(Path file) {
+        return file.getFileName().toString().replace(".java", "");
     }
 
     private static String read(Path file) {
@@ -89,6 +93,37 @@ class PagesTest {
         assertThat(missing).as("tests named in %s", page).isEmpty();
     }
 
+    static Stream<Path> contributorPages() throws IOException {
+        return pages().stream().filter(PagesTest::isForContributors);
+    }
+
+    private static boolean isForContributors(Path page) {
+        return page.startsWith(DOCS.resolve("internals")) || page.endsWith("CONTRIBUTING.md");
+    }
+
+    @ParameterizedTest
+    @MethodSource("contributorPages")
+    void everyClassThatAPageNamesExists(Path page) {
+        assertThat(CLASS.matcher(read(page)).results().map(name -> name.group(1)))
+                .filteredOn(
+                        name -> JAVA_FILES.stream().noneMatch(file -> className(file).equals(name)))
+                .isEmpty();
+    }
+
+    /** Some settings look like packages, such as {@code cluster.replicas}. */
+    @ParameterizedTest
+    @MethodSource("contributorPages")
+    void everyPackageThatAPageNamesExists(Path page) {
+        assertThat(PACKAGE.matcher(read(page)).results().map(name -> name.group(1)))
+                .filteredOn(name -> Settings.SCHEMA.find(name) == null && !isPackage(name))
+                .isEmpty();
+    }
+
+    private static boolean isPackage(String name) {
+        String directory = "io/rotamq/" + name.replace('.', '/') + "/";
+        return JAVA_FILES.stream().anyMatch(file -> file.toString().contains(directory));
+    }
+
     @ParameterizedTest
     @MethodSource("pages")
     void everyRelativeLinkResolves(Path page) {
@@ -117,10 +152,7 @@ class PagesTest {
     void onlyThePagesForContributorsNameTests() throws IOException {
         assertThat(pages())
                 .filteredOn(page -> TEST.matcher(read(page)).find())
-                .allMatch(
-                        page ->
-                                page.startsWith(DOCS.resolve("internals"))
-                                        || page.endsWith("CONTRIBUTING.md"));
+                .allMatch(PagesTest::isForContributors);
     }
 
     /** Installed configuration files and the messages of earlier releases name these paths. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an operator reads who has made a mistake. */
+/** The error messages for invalid configurations. */
 class ConfigurationErrorsTest {
     @TempDir Path directory;
 
@@ -180,7 +180,7 @@ class ConfigurationErrorsTest {
     }
 
     @Test
-    void wantsAKeyAndAValueAfterSet() {
+    void requiresAKeyAndAValueAfterSet() {
         assertThat(error("mqtt.port")).isEqualTo("--set mqtt.port: not of the form key=value");
         assertThat(error("=1")).isEqualTo("--set 1: not of the form key=value");
     }

@@ -122,7 +122,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void countsRelativePathsInAFileFromItsDirectory() throws Exception {
+    void resolvesPathsInAFileAgainstItsDirectory() throws Exception {
         Files.writeString(directory.resolve("users"), "");
         Configuration configuration =
                 Configurations.ofFile(
@@ -133,7 +133,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void countsOtherRelativePathsFromTheWorkingDirectory() throws Exception {
+    void resolvesOtherPathsAgainstTheWorkingDirectory() throws Exception {
         assertThat(Configurations.of("node.data=store").node().data()).isEqualTo(Path.of("store"));
     }
 

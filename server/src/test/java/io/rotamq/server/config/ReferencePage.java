@@ -13,9 +13,7 @@ final class ReferencePage {
             """
             # Configuration
 
-            <!-- Generated from the settings in server.config. After changing one, regenerate this page with
-                 mvn -pl server -am test -Dtest=ReferencePageTest -Dsurefire.failIfNoSpecifiedTests=false -Dreference.write
-                 from the root of the source. -->
+            <!-- Generated from the settings in the source; CONTRIBUTING.md has the command. -->
 
             RotaMQ runs without any configuration. Settings come from three places; the later ones win.
 

@@ -23,7 +23,7 @@ class ReferencePageTest {
         }
 
         assertThat(Files.readString(PAGE))
-                .as("%s is out of date; its header says how to regenerate it", PAGE)
+                .as("%s is out of date; CONTRIBUTING.md says how to regenerate it", PAGE)
                 .isEqualTo(ReferencePage.text());
     }
 

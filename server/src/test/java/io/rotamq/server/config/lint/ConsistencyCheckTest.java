@@ -34,7 +34,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void wantsCertificateAndKeyForTls() {
+    void requiresCertificateAndKeyForTls() {
         assertThat(error("tls.enabled=true"))
                 .isEqualTo("--set: tls.enabled: is true, but tls.certificate is not set");
         assertThat(error("wss.enabled=true", certificate))
@@ -44,14 +44,14 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void wantsTheAuthoritiesForClientCertificates() {
+    void requiresACaForClientCertificates() {
         assertThat(error("tls.enabled=true", certificate, key, "tls.client-certificate=optional"))
                 .isEqualTo(
                         "--set: tls.client-certificate: is optional, but tls.client-ca is not set");
     }
 
     @Test
-    void wantsTheFilesToBeThere() {
+    void requiresTheFilesToExist() {
         Path missing = directory.resolve("none.pem");
 
         assertThat(error("tls.enabled=true", certificate, "tls.private-key=" + missing))
@@ -61,7 +61,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void wantsADifferentPortForEachListener() {
+    void requiresADifferentPortForEachListener() {
         assertThat(error("mqtt.port=8080"))
                 .isEqualTo("--set: mqtt.port: 8080 is the port of admin.port too");
         assertThat(error("websocket.enabled=true", "websocket.port=1883"))
@@ -95,7 +95,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void listensEverywhereWhenThatIsMeant() throws Exception {
+    void listensEverywhereWhenAnonymousClientsAreAllowed() throws Exception {
         Configuration configuration =
                 Configurations.of("mqtt.host=0.0.0.0", "security.allow-anonymous=true");
 
@@ -106,7 +106,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void listensEverywhereWithUsersAndThenKnowsNoStrangers() throws Exception {
+    void listensEverywhereWithUsersAndThenRefusesAnonymousClients() throws Exception {
         Path users = Files.createFile(directory.resolve("users"));
         Configuration configuration =
                 Configurations.of("mqtt.host=0.0.0.0", "security.users-file=" + users);
@@ -139,7 +139,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void knowsWhichRulesOfAccessNeedUsers() throws Exception {
+    void knowsWhichAclRulesNeedUsers() throws Exception {
         String ofUser = "security.acl:\n  - {topic: '#'}\n  - {topic: a/%u/#}\n";
         Path file = Configurations.write(directory, ofUser);
 

@@ -32,7 +32,7 @@ class GlobTest {
     }
 
     @Test
-    void staysFastOnPatternsThatLookLikeWork() {
+    void staysFastOnPatternsThatBacktrack() {
         String name = "a".repeat(20_000) + "b";
         Glob glob = new Glob("*a".repeat(20) + "*c");
 

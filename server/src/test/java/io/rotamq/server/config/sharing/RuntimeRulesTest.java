@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules that are set while the broker runs, before and behind those of the file. */
+/** Sharing rules that are set at runtime, and how they combine with those of the file. */
 class RuntimeRulesTest {
     private static final Glob A = new Glob("a*");
     private static final Glob ANY = Glob.ANY;
@@ -44,7 +44,7 @@ class RuntimeRulesTest {
     }
 
     @Test
-    void standBeforeTheRulesOfTheFileTheLatestFirst() throws Exception {
+    void precedeTheRulesOfTheFileNewestFirst() throws Exception {
         set(Map.of("share", "a*", "filter", "t/*", "strategy", "sticky"));
         assertThat(strategy("ab", "t/1")).isEqualTo(StrategyName.STICKY);
         assertThat(strategy("ab", "x")).isEqualTo(StrategyName.RANDOM);
@@ -85,7 +85,7 @@ class RuntimeRulesTest {
     }
 
     @Test
-    void leaveNothingBehindWhenTheyAreTakenBack() throws Exception {
+    void leaveNothingBehindWhenReset() throws Exception {
         SharingRules configured = rules;
         set(Map.of("share", "a*", "strategy", "sticky"));
         set(Map.of("strategy", "local"));
@@ -99,7 +99,7 @@ class RuntimeRulesTest {
     }
 
     @Test
-    void tellWhatTheyStateInTheWordsOfTheFile() throws Exception {
+    void showTheirOptionsInTheSyntaxOfTheFile() throws Exception {
         set(
                 Map.of(
                         "share", "g",

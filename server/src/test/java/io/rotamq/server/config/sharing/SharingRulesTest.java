@@ -62,7 +62,7 @@ class SharingRulesTest {
     }
 
     @Test
-    void saysInWordsWhatGaveAGroupItsOptions() throws Exception {
+    void namesTheRuleThatGaveAGroupItsOptions() throws Exception {
         SharingRules sharing = sharing("sharing.rules:\n  - share: x\n  - share: a*\n");
 
         assertThat(sharing.settingsOf("ab", "t/#").rule())
@@ -134,7 +134,7 @@ class SharingRulesTest {
     }
 
     @Test
-    void keepsMarksWithinTheBacklog() throws Exception {
+    void capsThresholdsAtTheBacklogLimit() throws Exception {
         GroupSettings defaults = sharing("sharing.backlog.max-messages: 10\n").defaults();
 
         assertThat(defaults.backlog().highWater()).isEqualTo(10);
@@ -188,7 +188,7 @@ class SharingRulesTest {
     }
 
     @Test
-    void wantsAListOfMappings() {
+    void requiresAListOfMappings() {
         String allowed =
                 "; allowed: a list of entries with share, filter, strategy, initial-pick, key,"
                         + " offline-members, max-members, backlog.max-messages,"
