@@ -198,13 +198,14 @@ final class Coordinator implements ControlLoop.Step {
         slots.setMoving(group.name(), leader.isResigning());
     }
 
-    private void maintain() {
+    private void maintain() throws IOException {
         if (maintenance.tryRestart()) {
             long reserve = local.settings().storage().reserve();
             diskNearlyFull =
                     local.files().freeBytes() < (diskNearlyFull ? reserve + reserve / 10 : reserve);
             local.host().compactLogs(diskNearlyFull);
             local.host().reconnectSilentPeers();
+            hosting.recover(diskNearlyFull);
         }
     }
 }

@@ -30,6 +30,7 @@ import java.util.UUID;
  *     replication/groups/UUID/     Raft log, snapshot and store of each replica
  *     replication/seeds/N-of-M/    slots from a backup
  *     replication/superseded/      replicas of groups that were created anew
+ *     replication/damaged/GROUP/   the latest replica of a group that had to be rebuilt
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {
@@ -201,6 +202,10 @@ public final class DataDirectory implements AutoCloseable {
 
     Path superseded(UUID group) {
         return root.resolve("superseded").resolve(group + "-" + System.currentTimeMillis());
+    }
+
+    Path damaged() {
+        return root.resolve("damaged");
     }
 
     Path ownSeed() {

@@ -7,6 +7,7 @@ import io.rotamq.replication.placement.Topology;
 import io.rotamq.replication.raft.Replica;
 import io.rotamq.replication.raft.StorePhase;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class GroupLeader {
     private final Interval changeBackoff = new Interval(Duration.ofSeconds(1));
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
     private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
+    private final Map<String, Interval> behind = new HashMap<>();
     private Set<String> requestedVoters = Set.of();
     private boolean resigning;
 
@@ -207,11 +209,13 @@ final class GroupLeader {
 
     private GroupRecord report(
             GroupRecord group, Replica.Configuration configuration, String adding) {
+        // A request is done once the peer has gained, or if damaged lost, its vote.
         Set<String> joining =
                 group.joining().stream()
                         .filter(
                                 peer ->
-                                        !configuration.voters().contains(peer)
+                                        configuration.voters().contains(peer)
+                                                        == group.voters().contains(peer)
                                                 && local.topology().live().contains(peer))
                         .collect(Collectors.toSet());
         return new GroupRecord(
@@ -223,7 +227,28 @@ final class GroupLeader {
                 configuration.voters(),
                 joining,
                 adding,
-                replica.phase() == StorePhase.ACTIVE);
+                replica.phase() == StorePhase.ACTIVE,
+                lagging(group, configuration.voters()));
+    }
+
+    /** Only the leader knows them. A short delay is not worth a write to etcd. */
+    private Set<String> lagging(GroupRecord group, Set<String> voters) {
+        Set<String> responsive = replica.responsiveFollowers();
+        Map<String, Long> lag = replica.lag();
+        Set<String> lagging = new HashSet<>(voters);
+        lagging.remove(local.id());
+        lagging.removeIf(
+                peer ->
+                        responsive.contains(peer)
+                                && lag.getOrDefault(peer, 0L) <= Replica.IN_SYNC_LAG);
+        behind.keySet().retainAll(lagging);
+        lagging.removeIf(
+                peer ->
+                        !group.lagging().contains(peer)
+                                && !behind.computeIfAbsent(
+                                                peer, _ -> new Interval(Duration.ofSeconds(1)))
+                                        .hasElapsed());
+        return lagging;
     }
 
     /** True if etcd has the record and no earlier write of this leader can change it. */

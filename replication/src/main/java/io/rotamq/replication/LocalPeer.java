@@ -49,6 +49,9 @@ record LocalPeer(
         if (replica != null && group.voters().contains(id())) {
             return replica.leader();
         }
-        return topology.live().contains(group.leader()) ? group.leader() : null;
+        String leader = group.leader();
+        boolean failed =
+                group.damaged().contains(leader) || (replica == null && leader.equals(id()));
+        return topology.live().contains(leader) && !failed ? leader : null;
     }
 }

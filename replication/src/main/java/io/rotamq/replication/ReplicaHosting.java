@@ -2,6 +2,7 @@ package io.rotamq.replication;
 
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.raft.Replica;
+import io.rotamq.replication.raft.ReplicaFault;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ final class ReplicaHosting {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHosting.class);
 
     private final LocalPeer local;
-    private final Map<UUID, Interval> restarts = new HashMap<>();
+    private final Map<UUID, Interval> damageReports = new HashMap<>();
+    private final Map<UUID, ReplicaFault> logged = new HashMap<>();
     private final Map<UUID, Interval> rebuilds = new HashMap<>();
 
     ReplicaHosting(LocalPeer local) {
@@ -34,10 +36,10 @@ final class ReplicaHosting {
                 local.topology().groups().values().stream()
                         .map(GroupRecord::id)
                         .collect(Collectors.toSet());
-        for (Replica replica : local.host().replicas()) {
-            if (!current.contains(replica.id())) {
-                Path target = local.files().superseded(replica.id());
-                DurableFiles.move(local.host().stop(replica.id()), target);
+        for (UUID group : local.host().groups()) {
+            if (!current.contains(group) && local.host().hasFiles(group)) {
+                Path target = local.files().superseded(group);
+                DurableFiles.move(local.host().stop(group), target);
                 LOG.warn(
                         "A replica belongs to a Raft group that no longer exists: moved to {}",
                         target);
@@ -51,15 +53,25 @@ final class ReplicaHosting {
                 !local.topology().isVacant(group.name())
                         && local.records().placement().of(group.name()).contains(self);
         Replica replica = local.host().replica(group.id());
+        ReplicaFault fault = local.host().fault(group.id());
+        if (replica == null
+                && fault != null
+                && (fault.damaged() || !(wanted || group.peers().contains(self)))) {
+            replaceDamaged(group);
+            return;
+        }
         if (!group.peers().contains(self)
                 && wanted
                 && Collections.disjoint(group.voters(), local.topology().live())) {
             return; // nobody could add this node now
         }
         if (wanted || group.peers().contains(self)) {
-            keepRunning(group, replica);
-            if (!group.voters().contains(self) && wanted != group.joining().contains(self)) {
-                local.records().update(group.withJoining(self, wanted));
+            if (fault == null && !keepRunning(group, replica)) {
+                return;
+            }
+            boolean joins = wanted && !group.voters().contains(self);
+            if (joins != group.joining().contains(self)) {
+                local.records().update(group.withJoining(self, joins));
             }
         } else if (replica != null && group.index() >= replica.configuration().index()) {
             DurableFiles.delete(local.host().stop(group.id()));
@@ -67,30 +79,61 @@ final class ReplicaHosting {
         }
     }
 
-    private void keepRunning(GroupRecord group, @Nullable Replica replica) throws IOException {
-        UUID id = group.id();
-        if (replica != null && replica.isRunning()) {
+    /** False if the replica's files are missing. */
+    private boolean keepRunning(GroupRecord group, @Nullable Replica replica) throws IOException {
+        if (replica != null) {
             reportProgress(group, replica);
-        } else if (local.host().hasFiles(id)) {
-            restart(group, replica);
-        } else if (group.voters().contains(local.id())) {
-            // An empty replica under the same peer id could elect a leader that lacks commits.
-            throw new IOException(
-                    "the replica of %s is missing from %s: empty the data directory to have this node rebuilt"
-                            .formatted(group.name(), local.files().groups()));
+        } else if (group.voters().contains(local.id()) && !local.host().hasFiles(group.id())) {
+            local.host().reportMissing(group.id());
+            return false;
         } else {
-            local.host().join(id);
+            local.host().join(group.id());
+        }
+        return true;
+    }
+
+    /**
+     * An empty replica under a voter's id could elect a leader that lacks commits. So the files
+     * stay until a leader, which proves that a majority has the data, no longer counts on this
+     * peer.
+     */
+    private void replaceDamaged(GroupRecord group) throws IOException {
+        String self = local.id();
+        boolean votes = group.voters().contains(self);
+        if (!group.peers().contains(self)) {
+            Path target = local.files().damaged().resolve(group.name().toString());
+            DurableFiles.delete(target);
+            local.host().setAside(group.id(), target);
+            LOG.warn(
+                    "Moved the damaged replica of {} to {}; the other replicas have its data",
+                    group.name(),
+                    target);
+        } else if (votes != group.joining().contains(self)
+                && damageReports
+                        .computeIfAbsent(group.id(), _ -> new Interval(Duration.ZERO))
+                        .hasElapsed()) {
+            // A leader of an earlier release removes the report at once.
+            damageReports.put(group.id(), new Interval(Duration.ofMillis(500)));
+            local.records().update(group.withJoining(self, votes));
         }
     }
 
-    private void restart(GroupRecord group, @Nullable Replica stopped) throws IOException {
-        if (restarts.computeIfAbsent(group.id(), _ -> new Interval(Duration.ofSeconds(2)))
-                .tryRestart()) {
-            LOG.warn("Restarting the replica of {}", group.name());
-            if (stopped != null) {
-                local.host().stop(group.id());
+    /** Restarts failed replicas and logs each change. Needs no etcd. */
+    void recover(boolean diskNearlyFull) throws IOException {
+        local.host().restartFailed();
+        for (GroupRecord group : local.topology().groups().values()) {
+            ReplicaFault fault = local.host().fault(group.id());
+            ReplicaFault before =
+                    fault == null ? logged.remove(group.id()) : logged.put(group.id(), fault);
+            if (fault != null && !fault.equals(before)) {
+                LOG.error("{}", ReplicaProblems.describe(group, local.id(), fault));
+            } else if (fault == null && before != null && !before.damaged()) {
+                LOG.info("The replica of {} is running again", group.name());
             }
-            local.host().join(group.id());
+            // The rebuilt replica needs the space more than anybody needs the damaged one.
+            if (diskNearlyFull && fault == null && local.leader(group.name()) != null) {
+                DurableFiles.delete(local.files().damaged().resolve(group.name().toString()));
+            }
         }
     }
 

@@ -46,7 +46,7 @@ final class ReplicatedNodeStores implements NodeStores {
     @Nullable RocksDbStore tryOpenOwn() throws IOException {
         GroupName name = local.settings().ownStore();
         Replica replica = local.ledReplica(name);
-        if (replica == null) {
+        if (replica == null || !replica.verify()) {
             return null;
         }
         if (replica.configuration().voters().size() < local.settings().replicas()) {

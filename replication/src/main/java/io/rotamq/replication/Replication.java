@@ -60,7 +60,9 @@ public final class Replication implements AutoCloseable {
                             files.groups(),
                             settings.endpoint(),
                             group -> files.storageOf(group, records.topology()));
-            return new Replication(new LocalPeer(settings, files, records, host), loop);
+            LocalPeer local = new LocalPeer(settings, files, records, host);
+            ReplicaProblems.refuseFailedOnlyCopy(local);
+            return new Replication(local, loop);
         } catch (IOException e) {
             files.close();
             throw e;
@@ -137,6 +139,7 @@ public final class Replication implements AutoCloseable {
         return Stream.of(
                         coordinator.unregistered(),
                         loop.failure(),
+                        ReplicaProblems.describe(local),
                         listed(
                                 "slots wait for a replaced disk (put it back, restore a backup, or"
                                         + " run rotamq cluster remove NODE --old-disk) of ",

@@ -1,5 +1,6 @@
 package io.rotamq.replication;
 
+import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.placement.GroupName;
@@ -86,7 +87,9 @@ final class SlotLeadership implements Slots, AutoCloseable {
             if (wanted) {
                 tryOpen(slot, listener);
             }
-        } else if (!term.writer.refresh() || (term.resigned != null && term.resigned.isDone())) {
+        } else if (!term.writer.refresh()
+                || term.writer.store().state() instanceof Store.State.Failed
+                || (term.resigned != null && term.resigned.isDone())) {
             term.writer.close();
             open.remove(slot);
             LOG.info("No longer leading {}", slot);

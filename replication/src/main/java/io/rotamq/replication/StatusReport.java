@@ -86,6 +86,13 @@ final class StatusReport {
         } else {
             up.remove(local.id());
         }
+        up.removeAll(group.damaged());
+        String leader = local.leader(group.name());
+        // Without a leader nobody knows how far the log goes.
+        Set<String> lagging =
+                leader == null
+                        ? group.voters()
+                        : leader.equals(local.id()) ? Set.of() : group.lagging();
         List<Member> members =
                 group.peers().stream()
                         .map(
@@ -94,11 +101,11 @@ final class StatusReport {
                                                 group,
                                                 peer,
                                                 up.contains(peer),
+                                                lagging.contains(peer),
                                                 lag.getOrDefault(peer, -1L)))
                         .toList();
         long inSync =
                 members.stream().filter(member -> member.state() == ReplicaState.IN_SYNC).count();
-        String leader = local.leader(group.name());
         return new Group(
                 group.name().toString(),
                 leader == null ? "" : PeerRecord.nodeOf(leader),
@@ -107,14 +114,18 @@ final class StatusReport {
                 members);
     }
 
-    private static Member member(GroupRecord group, String peer, boolean up, long lag) {
+    private static Member member(
+            GroupRecord group, String peer, boolean up, boolean lagging, long lag) {
         ReplicaState state;
         if (!group.voters().contains(peer)) {
             state = ReplicaState.REBUILDING;
         } else if (!up) {
             state = ReplicaState.DOWN;
         } else {
-            state = lag > Replica.IN_SYNC_LAG ? ReplicaState.LAGGING : ReplicaState.IN_SYNC;
+            state =
+                    lagging || lag > Replica.IN_SYNC_LAG
+                            ? ReplicaState.LAGGING
+                            : ReplicaState.IN_SYNC;
         }
         return new Member(PeerRecord.nodeOf(peer), state, lag);
     }

@@ -10,13 +10,16 @@ import java.util.UUID;
 /**
  * A Raft group as its leader last reported it. It changes by compare-and-set, and lists a peer
  * before Raft counts on it: the peer enters {@code joining} itself, and the leader names it in
- * {@code adding} before it changes the configuration. So an unlisted replica is safe to delete.
+ * {@code adding} before it changes the configuration. So an unlisted replica is safe to delete. A
+ * voter enters {@code joining} when its replica is damaged: the leader takes its vote away, and
+ * only then may it start again empty.
  *
  * @param term 0 until the group is established; nothing has been acknowledged before
  * @param index of the configuration that has these voters
  * @param voters none if the group was dropped
  * @param adding empty if no peer is being added
  * @param recoverable whether the store has content to adopt
+ * @param lagging the voters that do not answer the leader or are far behind it
  */
 public record GroupRecord(
         GroupName name,
@@ -27,11 +30,21 @@ public record GroupRecord(
         Set<String> voters,
         Set<String> joining,
         String adding,
-        boolean recoverable) {
+        boolean recoverable,
+        Set<String> lagging) {
     /** A group that its first voter is about to bootstrap. */
     public static GroupRecord proposed(GroupName name, String creator) {
         return new GroupRecord(
-                name, UUID.randomUUID(), 0, creator, 0, Set.of(creator), Set.of(), "", false);
+                name,
+                UUID.randomUUID(),
+                0,
+                creator,
+                0,
+                Set.of(creator),
+                Set.of(),
+                "",
+                false,
+                Set.of());
     }
 
     public boolean isEstablished() {
@@ -52,6 +65,13 @@ public record GroupRecord(
         return peers;
     }
 
+    /** The voters that have reported their replica as damaged. */
+    public Set<String> damaged() {
+        Set<String> damaged = new TreeSet<>(voters);
+        damaged.retainAll(joining);
+        return damaged;
+    }
+
     public GroupRecord withJoining(String peer, boolean joins) {
         Set<String> next = new HashSet<>(joining);
         if (joins) {
@@ -59,13 +79,23 @@ public record GroupRecord(
         } else {
             next.remove(peer);
         }
-        return new GroupRecord(name, id, term, leader, index, voters, next, adding, recoverable);
+        return new GroupRecord(
+                name, id, term, leader, index, voters, next, adding, recoverable, lagging);
     }
 
     /** No leader can overwrite it, and every replica is deleted. */
     public GroupRecord dropped() {
         return new GroupRecord(
-                name, id, Long.MAX_VALUE, "", Long.MAX_VALUE, Set.of(), Set.of(), "", false);
+                name,
+                id,
+                Long.MAX_VALUE,
+                "",
+                Long.MAX_VALUE,
+                Set.of(),
+                Set.of(),
+                "",
+                false,
+                Set.of());
     }
 
     Facts facts() {
@@ -77,7 +107,8 @@ public record GroupRecord(
                 .with("voters", String.join(" ", new TreeSet<>(voters)))
                 .with("joining", String.join(" ", new TreeSet<>(joining)))
                 .with("adding", adding)
-                .with("recoverable", recoverable ? 1 : 0);
+                .with("recoverable", recoverable ? 1 : 0)
+                .with("lagging", String.join(" ", new TreeSet<>(lagging)));
     }
 
     static GroupRecord of(GroupName name, Facts facts) {
@@ -90,7 +121,8 @@ public record GroupRecord(
                 words(facts.text("voters", "")),
                 words(facts.text("joining", "")),
                 facts.text("adding", ""),
-                facts.number("recoverable", 0) == 1);
+                facts.number("recoverable", 0) == 1,
+                words(facts.text("lagging", "")));
     }
 
     private static Set<String> words(String text) {

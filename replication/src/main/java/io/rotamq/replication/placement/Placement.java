@@ -92,7 +92,8 @@ public final class Placement {
 
     /**
      * The voters after a group's next change. At most one is added, so that the old voters stay a
-     * majority; a working one is dropped only while all that stay are working.
+     * majority; a working one is dropped only while all that stay are working. A damaged one goes
+     * first, to be added again once it is empty.
      *
      * @param leader is never dropped: it transfers its leadership first
      * @param working the voters that answer the leader, and the leader
@@ -101,6 +102,12 @@ public final class Placement {
             GroupRecord group, Set<String> voters, String leader, Set<String> working) {
         List<String> wanted = of(group.name());
         Set<String> next = new HashSet<>(voters);
+        for (String damaged : group.damaged()) {
+            if (!damaged.equals(leader) && next.remove(damaged)) {
+                long left = next.stream().filter(working::contains).count();
+                return left > next.size() / 2 ? next : voters;
+            }
+        }
         wanted.stream()
                 .filter(
                         peer ->

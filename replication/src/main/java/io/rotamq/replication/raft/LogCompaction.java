@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -25,7 +26,11 @@ final class LogCompaction {
     }
 
     void run(boolean diskNearlyFull) {
+        if (!replica.isRunning()) {
+            return;
+        }
         StoreStateMachine machine = replica.machine();
+        removeAbandonedTransfers(machine);
         if (diskNearlyFull) {
             machine.database().reclaimSpace();
         }
@@ -37,6 +42,14 @@ final class LogCompaction {
                 && (excess >= CATCH_UP_FACTOR || !isFollowerCatchingUp())) {
             takenAt = System.nanoTime();
             replica.snapshot();
+        }
+    }
+
+    private static void removeAbandonedTransfers(StoreStateMachine machine) {
+        try {
+            machine.removeAbandonedTransfers();
+        } catch (IOException installedMeanwhile) {
+            // The next run looks again.
         }
     }
 

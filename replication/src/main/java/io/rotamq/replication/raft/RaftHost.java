@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -11,10 +10,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -22,6 +23,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
@@ -32,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class RaftHost implements AutoCloseable {
     private static final long RECONNECT_AFTER = Duration.ofSeconds(5).toNanos();
 
+    private static final String UUID_PATTERN = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
+    private static final ReplicaFault CLOSED =
+            new ReplicaFault("Raft closed it, after an error or its removal from the group", false);
+
     private final RaftServer server;
     private final Path directory;
     private final ClientId client = ClientId.randomId();
@@ -39,9 +45,13 @@ public final class RaftHost implements AutoCloseable {
     private final Map<UUID, StoreStateMachine> machines = new ConcurrentHashMap<>();
     private final Map<UUID, LogCompaction> compactions = new HashMap<>();
     private final Map<String, Long> silentSince = new HashMap<>();
+    private final Map<UUID, FaultHistory> faults = new ConcurrentHashMap<>();
+    private final Function<UUID, StorageSettings> stores;
+    private final ReplicaMonitor monitor = new ReplicaMonitor(replicas.values());
 
     /**
-     * Listens, and restarts the replicas that the directory holds.
+     * Listens, and restarts the replicas that the directory holds, except those with a {@link
+     * #fault}.
      *
      * @param self this peer's id, which must never be used with another directory
      * @param stores where and how each group's database is kept
@@ -55,15 +65,19 @@ public final class RaftHost implements AutoCloseable {
         ExitUtils.disableSystemExit();
         PeerResolver.register();
         this.directory = Files.createDirectories(directory).toRealPath();
+        this.stores = stores;
         removeUnfinished();
+        RaftProperties properties = RatisOptions.properties(endpoint);
+        // Ratis would start all replicas that it finds now, and fail as a whole if one does.
+        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.resolve("none").toFile()));
         server =
                 RaftServer.newBuilder()
                         .setServerId(RaftPeerId.valueOf(self))
                         .setOption(RaftStorage.StartupOption.RECOVER)
-                        .setProperties(RatisOptions.properties(this.directory, endpoint))
+                        .setProperties(properties)
                         .setParameters(
                                 RatisOptions.parameters(
-                                        new RecipientCheck(self, replicas::containsKey), endpoint))
+                                        new RecipientCheck(self, this::isRunning), endpoint))
                         .setStateMachineRegistry(
                                 group ->
                                         machines.compute(
@@ -71,31 +85,99 @@ public final class RaftHost implements AutoCloseable {
                                                 (id, closed) ->
                                                         new StoreStateMachine(stores.apply(id))))
                         .build();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(this.directory.toFile()));
         try {
             server.start();
-            for (RaftGroupId group : server.getGroupIds()) {
-                track(group);
+            for (Path group : DurableFiles.list(this.directory)) {
+                if (group.getFileName().toString().matches(UUID_PATTERN)) {
+                    tryStart(UUID.fromString(group.getFileName().toString()));
+                }
             }
         } catch (ExitUtils.ExitException e) {
             close();
             throw new IOException(
                     "cannot listen on %s:%d: %s"
-                            .formatted(endpoint.host(), endpoint.port(), rootCause(e)),
+                            .formatted(endpoint.host(), endpoint.port(), ReplicaFault.describe(e)),
                     e);
-        } catch (IOException | RuntimeException e) { // Ratis wraps a damaged log in several types
+        } catch (IOException e) {
             close();
-            throw new IOException(
-                    "cannot open the replicas in %s: %s; with an empty data directory the node is rebuilt from the other replicas"
-                            .formatted(directory, rootCause(e)),
-                    e);
+            throw e;
+        }
+        monitor.start();
+    }
+
+    private void tryStart(UUID group) {
+        if (!hasFiles(group)) {
+            reportMissing(group);
+            return;
+        }
+        try {
+            join(group);
+        } catch (IOException | RuntimeException e) { // Ratis reports bad files in several types
+            history(group).add(ReplicaFault.of(e));
         }
     }
 
-    private static String rootCause(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return cause == null || failure instanceof StoreException
-                ? String.valueOf(failure.getMessage())
-                : rootCause(cause);
+    private FaultHistory history(UUID group) {
+        return faults.computeIfAbsent(group, _ -> new FaultHistory(directory));
+    }
+
+    private boolean isRunning(UUID group) {
+        Replica replica = replicas.get(group);
+        return replica != null && replica.isRunning();
+    }
+
+    /** Why a replica is stopped, or the damage that it runs with; null if neither. */
+    public @Nullable ReplicaFault fault(UUID group) {
+        Replica replica = replicas.get(group);
+        if (replica == null) {
+            FaultHistory history = faults.get(group);
+            return history == null ? null : history.latest();
+        }
+        String damage = replica.scrub().damage();
+        return damage.isEmpty() ? replica.machine().fault() : new ReplicaFault(damage, true);
+    }
+
+    /** The groups of which this node has a replica, running or not. */
+    public Set<UUID> groups() {
+        Set<UUID> groups = new HashSet<>(replicas.keySet());
+        groups.addAll(faults.keySet());
+        return groups;
+    }
+
+    /** Stops the replicas that have failed, and starts again those that may recover. */
+    public void restartFailed() throws IOException {
+        for (Replica replica : replicas()) {
+            if (!replica.isRunning()) {
+                history(replica.id())
+                        .add(Objects.requireNonNullElse(replica.machine().fault(), CLOSED));
+                release(replica.id());
+            }
+        }
+        faults.forEach(
+                (group, history) -> {
+                    if (!replicas.containsKey(group) && history.isRestartDue()) {
+                        tryStart(group);
+                    }
+                });
+    }
+
+    /** Records that a voter's replica has no files, so that it is not started empty. */
+    public void reportMissing(UUID group) {
+        history(group).add(new ReplicaFault(directoryOf(group) + " is missing", true));
+    }
+
+    /** Moves all that is left of a replica into a new directory, its database first. */
+    public void setAside(UUID group, Path target) throws IOException {
+        Path database = stores.apply(group).directory();
+        release(group);
+        if (Files.exists(database)) {
+            DurableFiles.move(database, target.resolve("store"));
+        }
+        if (hasFiles(group)) {
+            DurableFiles.move(directoryOf(group), target.resolve("raft"));
+        }
+        faults.remove(group);
     }
 
     /** What a crash left of a replica that was being created or deleted. */
@@ -136,44 +218,55 @@ public final class RaftHost implements AutoCloseable {
     }
 
     public boolean hasFiles(UUID group) {
-        return Files.exists(directory.resolve(group.toString()));
+        return Files.exists(directoryOf(group));
+    }
+
+    private Path directoryOf(UUID group) {
+        return directory.resolve(group.toString());
     }
 
     private Replica add(RaftGroup group) throws IOException {
         UUID id = group.getGroupId().getUuid();
         try {
             manage(GroupManagementRequest.newAdd(client, server.getId(), 0, group, !hasFiles(id)));
-        } catch (IOException e) {
-            closeMachine(id);
+        } catch (IOException | RuntimeException e) { // rethrown
+            StoreStateMachine machine = machines.remove(id);
+            if (machine != null) {
+                machine.closeAfterFailedStart();
+            }
             throw e;
         }
-        DurableFiles.sync(directory);
-        return track(group.getGroupId());
-    }
-
-    private Replica track(RaftGroupId group) throws IOException {
-        Replica replica = new Replica(server.getDivision(group));
-        if (replica.hasLostCommits()) {
-            throw new IOException(
-                    "the Raft log in " + stop(replica.id()) + " has lost committed entries");
+        Replica replica = new Replica(server.getDivision(group.getGroupId()));
+        try {
+            DurableFiles.sync(directory);
+        } catch (IOException e) {
+            replica.machine().fail(ReplicaFault.of(e));
         }
-        replicas.put(replica.id(), replica);
-        compactions.put(replica.id(), new LogCompaction(replica));
+        replicas.put(id, replica);
+        compactions.put(id, new LogCompaction(replica));
         return replica;
     }
 
-    /** Stops a replica and returns its directory. */
+    /** Stops a replica for good and returns its directory. */
     public Path stop(UUID group) throws IOException {
-        replicas.remove(group);
+        release(group);
+        faults.remove(group);
+        return directoryOf(group);
+    }
+
+    private void release(UUID group) throws IOException {
+        Replica replica = replicas.remove(group);
+        if (replica == null) {
+            return;
+        }
         compactions.remove(group);
+        replica.scrub().cancel();
         manage(
                 GroupManagementRequest.newRemove(
                         client, server.getId(), 0, RaftGroupId.valueOf(group), false, false));
         closeMachine(group);
-        return directory.resolve(group.toString());
     }
 
-    /** Ratis does not close a state machine whose replica failed to start. */
     private void closeMachine(UUID group) {
         StoreStateMachine machine = machines.remove(group);
         if (machine != null) {
@@ -221,6 +314,7 @@ public final class RaftHost implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        monitor.close();
         replicas.clear(); // refuses further calls, which Ratis would log as errors
         server.close();
         List.copyOf(machines.keySet()).forEach(this::closeMachine);

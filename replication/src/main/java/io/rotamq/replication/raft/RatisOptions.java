@@ -1,7 +1,5 @@
 package io.rotamq.replication.raft;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -23,9 +21,8 @@ final class RatisOptions {
 
     private RatisOptions() {}
 
-    static RaftProperties properties(Path directory, RaftEndpoint endpoint) {
+    static RaftProperties properties(RaftEndpoint endpoint) {
         RaftProperties properties = new RaftProperties();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         GrpcConfigKeys.Server.setHost(properties, endpoint.host());
         GrpcConfigKeys.Server.setPort(properties, endpoint.port());
         timing(properties);
@@ -65,7 +62,7 @@ final class RatisOptions {
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgePreservationLogNum(properties, 2 * Replica.IN_SYNC_LAG);
         Log.setPurgeGap(properties, 1);
-        // By default an entry torn by a crash prevents the start. RaftHost tells that from damage.
+        // By default an entry torn by a crash prevents the start. RaftFiles tells that from damage.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
     }
 

@@ -32,6 +32,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +50,14 @@ public final class Replica {
     private final RaftGroupId group;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private final Scrub scrub;
     private volatile long followerFreeBytes = Long.MAX_VALUE;
 
     Replica(RaftServer.Division division) {
         this.division = division;
         this.server = division.getRaftServer();
         this.group = division.getMemberId().getGroupId();
+        this.scrub = new Scrub(machine(), division.getRaftStorage().getStorageDir());
     }
 
     /** The voters as of a log index. */
@@ -68,9 +71,51 @@ public final class Replica {
         return group.getUuid();
     }
 
-    /** False once Ratis has closed it, after a disk error or its removal from the group. */
+    /** False after a fault, or its removal from the group. */
     public boolean isRunning() {
-        return division.getInfo().isAlive();
+        return machine().fault() == null && division.getInfo().isAlive();
+    }
+
+    Scrub scrub() {
+        return scrub;
+    }
+
+    /**
+     * Reads all its files, unless that was done lately. A damaged replica stops if the other voters
+     * are a majority; otherwise it goes on serving what it can.
+     *
+     * @return whether it is still running
+     */
+    public boolean verify() {
+        if (isRunning()) {
+            scrub.runIfDue();
+        }
+        String damage = scrub.damage();
+        if (!damage.isEmpty() && isDispensable()) {
+            machine().fail(new ReplicaFault(damage, true));
+        }
+        return isRunning();
+    }
+
+    /** Whether the group has a majority without this replica. */
+    boolean isDispensable() {
+        Set<String> voters = configuration().voters();
+        return voters.size() > 2 || !voters.contains(server.getId().toString());
+    }
+
+    /** Whether entries wait for the local disk or, on a leader, for their commit. */
+    boolean hasPendingEntries() {
+        RaftLog log = division.getRaftLog();
+        long due = division.getInfo().isLeader() ? lastIndex() : log.getLastCommittedIndex();
+        return machine().getLifeCycleState() == LifeCycle.State.RUNNING
+                && (appliedIndex() < due || log.getFlushIndex() < lastIndex());
+    }
+
+    /** Gives up the leadership at once, and the files when the disk allows it. */
+    void closeInBackground() {
+        if (division.getInfo().isAlive()) {
+            Thread.ofPlatform().name("rotamq-replica-close").daemon().start(division::close);
+        }
     }
 
     /** Whether this node leads the group and has applied all entries of earlier terms. */
@@ -93,14 +138,6 @@ public final class Replica {
 
     public StorePhase phase() {
         return machine().state().phase();
-    }
-
-    /** The database holds only committed entries, so a voter's log that ends earlier is damaged. */
-    boolean hasLostCommits() {
-        RaftLog log = division.getRaftLog();
-        return configuration().voters().contains(server.getId().toString())
-                && machine().state().index()
-                        > Math.max(log.getNextIndex() - 1, log.getSnapshotIndex());
     }
 
     /** The index of the last entry in the local log, committed or not. */
@@ -139,6 +176,7 @@ public final class Replica {
                         lag.put(
                                 commit.getServer().getId().toStringUtf8(),
                                 newest - commit.getCommitIndex()));
+        lag.put(server.getId().toString(), Math.max(0, newest - appliedIndex()));
         return lag;
     }
 

@@ -4,7 +4,10 @@ import io.rotamq.storage.ReplicaDatabase;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Changed under the state machine's lock.
  */
 final class Snapshots {
+    private static final long IDLE_TRANSFER_MILLIS = Duration.ofMinutes(10).toMillis();
+
     private final Path root;
     private final Path directory;
     private final Path incoming;
@@ -86,12 +91,33 @@ final class Snapshots {
         DurableFiles.delete(checkpoint);
         database.checkpoint(checkpoint);
         DurableFiles.syncTree(checkpoint);
-        Path snapshot = directory.resolve(position.getTerm() + "_" + position.getIndex());
+        Path snapshot = directoryOf(position);
         DurableFiles.move(checkpoint, snapshot);
         offer(snapshot, position);
         for (Path old : older) {
             DurableFiles.delete(old);
         }
+    }
+
+    Path directoryOf(TermIndex position) {
+        return directory.resolve(position.getTerm() + "_" + position.getIndex());
+    }
+
+    /**
+     * What failed transfers left, each in a directory of its own. Ratis continues only the latest,
+     * and its leader gives up on one long before it counts as idle here.
+     */
+    List<Path> abandonedTransfers() throws IOException {
+        Map<Path, Long> written = new HashMap<>();
+        for (Path transfer : DurableFiles.list(incoming)) {
+            for (Path file : DurableFiles.walk(transfer)) {
+                written.merge(transfer, file.toFile().lastModified(), Math::max);
+            }
+        }
+        long latestWrite = written.values().stream().max(Long::compare).orElse(0L);
+        long keepFrom = Math.max(latestWrite, System.currentTimeMillis() - IDLE_TRANSFER_MILLIS);
+        written.values().removeIf(time -> time >= keepFrom);
+        return List.copyOf(written.keySet());
     }
 
     /** Ratis acknowledges received files without syncing them. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -40,10 +41,12 @@ final class StoreStateMachine extends BaseStateMachine {
 
     private final StorageSettings settings;
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
+    private volatile @Nullable RaftStorage storage;
     private volatile @Nullable Snapshots snapshots;
     private volatile @Nullable ReplicaDatabase database;
     private volatile AppliedState state = AppliedState.INITIAL;
     private volatile boolean paused;
+    private final AtomicReference<@Nullable ReplicaFault> fault = new AtomicReference<>();
 
     /** The open stores on the database, which must not outlive it; guarded by this. */
     private final Map<GroupWriter, RocksDbStore> stores = new HashMap<>();
@@ -56,10 +59,22 @@ final class StoreStateMachine extends BaseStateMachine {
     public synchronized void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
             throws IOException {
         super.initialize(server, group, storage);
+        this.storage = storage;
         snapshots = new Snapshots(storage.getStorageDir());
         setAsideForeignReplica();
         openDatabase();
+        new RaftFiles(storage)
+                .verify(server.getId().toString(), snapshots().index(), state.index());
         catchUpWithSnapshot();
+    }
+
+    /** Ratis keeps the directory of a replica that failed to start locked. */
+    void closeAfterFailedStart() throws IOException {
+        close();
+        RaftStorage locked = storage;
+        if (locked != null) {
+            locked.close();
+        }
     }
 
     private void setAsideForeignReplica() throws IOException {
@@ -101,13 +116,33 @@ final class StoreStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         ByteString data = entry.getStateMachineLogEntry().getLogData();
-        Command command = Command.decode(data);
-        if (entry.getIndex() > state.index() && state.accepts(command)) {
-            apply(command, state.after(command, entry.getIndex()));
+        try {
+            Command command = Command.decode(data);
+            if (entry.getIndex() > state.index() && state.accepts(command)) {
+                apply(command, state.after(command, entry.getIndex()));
+            }
+        } catch (StoreException e) {
+            fail(new ReplicaFault("cannot apply its Raft log: " + e.getMessage(), false));
+            throw e;
         }
         bytesSinceSnapshot.addAndGet(data.size());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** Ratis leaves the replica running, but fails every later write of its log. */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        fail(new ReplicaFault("cannot write its Raft log: " + ReplicaFault.describe(cause), false));
+    }
+
+    /** The first fault is the cause of those that follow. */
+    void fail(ReplicaFault cause) {
+        fault.compareAndSet(null, cause);
+    }
+
+    @Nullable ReplicaFault fault() {
+        return fault.get();
     }
 
     private void apply(Command command, AppliedState next) {
@@ -156,9 +191,27 @@ final class StoreStateMachine extends BaseStateMachine {
 
     @Override
     public synchronized void reinitialize() throws IOException {
-        snapshots().reload();
-        catchUpWithSnapshot();
+        try {
+            snapshots().reload();
+            catchUpWithSnapshot();
+        } catch (IOException | StoreException e) {
+            fail(new ReplicaFault("cannot install a snapshot: " + ReplicaFault.describe(e), false));
+            throw e;
+        }
         paused = false;
+    }
+
+    /** Whether a snapshot is neither replaced nor being replaced. */
+    synchronized boolean isCurrent(SnapshotInfo snapshot) {
+        return !paused && snapshot.getIndex() == snapshots().index();
+    }
+
+    void removeAbandonedTransfers() throws IOException {
+        for (Path transfer : snapshots().abandonedTransfers()) {
+            synchronized (this) {
+                DurableFiles.delete(transfer);
+            }
+        }
     }
 
     @Override

@@ -97,7 +97,16 @@ class PlacementTest {
 
     private static GroupRecord joinedByAll(Topology topology) {
         return new GroupRecord(
-                STORE, new UUID(0, 0), 1, "n0_x", 0, Set.of("n0_x"), topology.live(), "", true);
+                STORE,
+                new UUID(0, 0),
+                1,
+                "n0_x",
+                0,
+                Set.of("n0_x"),
+                topology.live(),
+                "",
+                true,
+                Set.of());
     }
 
     private static int spread(Topology topology, List<String> placed) {

@@ -3,7 +3,6 @@ package io.rotamq.replication.raft;
 import static io.rotamq.replication.raft.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
@@ -132,8 +131,10 @@ class ReplicatedStoreTest {
                 Arrays.copyOf(
                         whole,
                         new String(whole, StandardCharsets.ISO_8859_1).indexOf("committed")));
-        assertThatThrownBy(() -> group.start(a, 0))
-                .hasMessageContaining("has lost committed entries");
+        RaftHost host = group.start(a, 0);
+        assertThat(host.replica(group.id)).isNull();
+        assertThat(host.fault(group.id).reason()).contains("has lost committed entries");
+        group.stop(a);
 
         Files.write(log, whole);
         Files.write(log, Arrays.copyOf(new byte[] {100, 1, 2, 3}, 4096), StandardOpenOption.APPEND);

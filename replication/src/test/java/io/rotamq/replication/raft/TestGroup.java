@@ -79,6 +79,15 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
+    RaftHost host(String peer) {
+        return hosts.get(peer);
+    }
+
+    /** The Raft files of a peer's replica. */
+    Path files(String peer) {
+        return directory.resolve(peer).resolve(id.toString());
+    }
+
     Replica replica(String peer) {
         return hosts.get(peer).replica(id);
     }
@@ -89,7 +98,7 @@ final class TestGroup implements AutoCloseable {
                         () ->
                                 hosts.keySet().stream()
                                         .map(this::replica)
-                                        .filter(Replica::isLeader)
+                                        .filter(replica -> replica != null && replica.isLeader())
                                         .findAny(),
                         Optional::isPresent)
                 .orElseThrow();

@@ -68,17 +68,25 @@ final class ReplicationNodes implements AutoCloseable {
 
         Member(String name) throws IOException {
             RocksDbStore local = replicas == 1 ? RocksDbStore.open(storage(name)) : null;
-            replication =
-                    Replication.start(
-                            new ReplicationSettings(
-                                    name,
-                                    replicas,
-                                    SLOTS,
-                                    rebuildDelay,
-                                    new RaftEndpoint("127.0.0.1", 0, null),
-                                    port -> "127.0.0.1:" + port,
-                                    storage(name)),
-                            registry);
+            try {
+                replication =
+                        Replication.start(
+                                new ReplicationSettings(
+                                        name,
+                                        replicas,
+                                        SLOTS,
+                                        rebuildDelay,
+                                        new RaftEndpoint("127.0.0.1", 0, null),
+                                        port -> "127.0.0.1:" + port,
+                                        storage(name)),
+                                registry);
+            } catch (IOException e) {
+                registry.close();
+                if (local != null) {
+                    local.close();
+                }
+                throw e;
+            }
             running.put(name, this);
             store = local == null ? replication.openOwnStore() : local;
             replication.slots().start(this);
