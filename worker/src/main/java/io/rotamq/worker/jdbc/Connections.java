@@ -56,6 +56,12 @@ final class Connections implements AutoCloseable {
 
     /** Takes a connection back and rolls back whatever is uncommitted. */
     void release(Sql sql) {
+        SQLException failure = sql.lastFailure();
+        if (failure != null && dialect.needsReconnect(failure)) {
+            abort(sql);
+            discardIdle();
+            return;
+        }
         try {
             sql.connection().rollback();
         } catch (SQLException e) {
@@ -78,6 +84,18 @@ final class Connections implements AutoCloseable {
         for (Sql sql = idle.poll(); sql != null; sql = idle.poll()) {
             discard(sql);
         }
+    }
+
+    /** Closing alone would return the connection to the application's pool. */
+    private static void abort(Sql sql) {
+        try {
+            sql.connection().abort(Runnable::run);
+            // Fails, and the error makes the pool evict the connection instead of lending it again.
+            sql.connection().rollback();
+        } catch (SQLException e) {
+            LOG.log(Level.DEBUG, "Aborted a connection", e);
+        }
+        discard(sql);
     }
 
     private static void discard(Sql sql) {

@@ -19,6 +19,16 @@ interface Dialect {
     /** Writes each checkpoint whose row still has its expected token; returns how many did. */
     int write(Sql sql, List<Checkpoint> checkpoints, long[] expectedTokens, long token);
 
+    /** Returns only when the transaction would survive a crash of the database. */
+    default void commit(Sql sql) {
+        sql.commit();
+    }
+
+    /** Whether the error shows that this session cannot write, although a new one might. */
+    default boolean needsReconnect(SQLException failure) {
+        return false;
+    }
+
     /** Whether the error comes from an outage or contention, so that a retry can succeed. */
     boolean isTransient(SQLException failure);
 

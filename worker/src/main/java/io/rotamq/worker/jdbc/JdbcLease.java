@@ -123,7 +123,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
                         != expected.length) {
             throw new StoreException("fenced: another worker has taken over a device", null);
         }
-        sql.commit();
+        dialect.commit(sql);
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +72,11 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         return new JdbcStore(() -> DriverManager.getConnection(url), true, dialect, options);
     }
 
-    /** Borrows a connection from the application's pool for each transaction. */
+    /**
+     * Borrows a connection from the application's pool for each transaction. One that leads to a
+     * pooler such as PgBouncer is set to {@code prepareThreshold=0} for the rest of its life; one
+     * that turns out to be read-only is aborted, so that the pool replaces it.
+     */
     public static JdbcStore open(DataSource pool, JdbcOptions options) {
         String url;
         try (Connection connection = pool.getConnection()) {
@@ -125,14 +128,7 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      * Runs one statement in its own transaction, for example to create the application's tables.
      */
     public void execute(String statement) {
-        inTransaction(
-                sql -> {
-                    try (Statement plain = sql.connection().createStatement()) {
-                        return plain.execute(statement);
-                    } catch (SQLException e) {
-                        throw Sql.failure(e);
-                    }
-                });
+        inTransaction(sql -> sql.execute(statement));
     }
 
     @Override
@@ -199,7 +195,7 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         Sql sql = connections.borrow();
         try {
             R result = work.apply(sql);
-            sql.commit();
+            dialect.commit(sql);
             return result;
         } finally {
             connections.release(sql);

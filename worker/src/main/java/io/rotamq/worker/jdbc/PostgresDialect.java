@@ -2,21 +2,26 @@ package io.rotamq.worker.jdbc;
 
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * PostgreSQL: a lease is a row lock, which the server ends when its holder stays silent. Arrays
- * keep a batch of any size to two statements.
+ * keep a batch of any size to two statements. Locks and settings last for one transaction only, so
+ * that a pooler may give each transaction another session.
  */
 final class PostgresDialect implements Dialect {
+    private static final System.Logger LOG = System.getLogger(JdbcStore.class.getName());
+    private static final String READ_ONLY = "25006";
+
     /**
      * Connection, rollback, resources, shutdown, I/O, lock timeout, idle timeout, read-only
      * standby.
      */
     private static final List<String> TRANSIENT_STATES =
-            List.of("08", "40", "53", "57P", "58", "55P03", "25P03", "25006");
+            List.of("08", "40", "53", "57P", "58", "55P03", "25P03", READ_ONLY);
 
     // The lateral join locks in array order, which all workers share, so they cannot deadlock.
     // The token is drawn after the lock, from a sequence, which a rollback does not take back.
@@ -47,6 +52,16 @@ final class PostgresDialect implements Dialect {
             WHERE device = v.d AND generation = v.g AND token = v.t
             """;
 
+    // The broker is acknowledged after the commit, so the commit must wait for the disk. Every
+    // other level does, and is kept. Sent together, the two statements take one round trip.
+    private static final String COMMIT =
+            """
+            SELECT set_config('synchronous_commit', 'on', true)
+            WHERE current_setting('synchronous_commit') = 'off';
+            COMMIT\
+            """;
+
+    private final PoolerGuard poolerGuard = new PoolerGuard();
     private final int leaseMillis;
 
     PostgresDialect(Duration lease) {
@@ -59,6 +74,7 @@ final class PostgresDialect implements Dialect {
             // Detects a server that vanished, yet outlasts the wait for a frozen worker's lease.
             sql.connection().setNetworkTimeout(Runnable::run, leaseMillis + 60_000);
         }
+        poolerGuard.check(sql.connection());
     }
 
     @Override
@@ -75,6 +91,12 @@ final class PostgresDialect implements Dialect {
             // burst.
             sql.update("ALTER TABLE {p}parked SET (vacuum_truncate = false)");
             sql.update("CREATE SEQUENCE IF NOT EXISTS {p}token");
+        }
+        if (sql.query("SHOW fsync", row -> row.getString(1)).contains("off")) {
+            LOG.log(
+                    Level.WARNING,
+                    "PostgreSQL runs with fsync=off: a power failure can lose acknowledged"
+                            + " records");
         }
     }
 
@@ -107,6 +129,18 @@ final class PostgresDialect implements Dialect {
                 checkpoints.stream().mapToLong(Checkpoint::waitingSince).toArray(),
                 checkpoints.stream().map(Checkpoint::stopReason).toArray(String[]::new),
                 expectedTokens);
+    }
+
+    @Override
+    public void commit(Sql sql) {
+        sql.update(COMMIT);
+        sql.commit(); // sends nothing, but a connection pool tracks the transaction by this call
+    }
+
+    /** A session stays on its standby after the address has moved on to the primary. */
+    @Override
+    public boolean needsReconnect(SQLException failure) {
+        return READ_ONLY.equals(failure.getSQLState());
     }
 
     @Override

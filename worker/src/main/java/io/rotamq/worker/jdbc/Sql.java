@@ -6,16 +6,44 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs parameterised statements on one connection, with the table prefix in place of {@code {p}}.
+ * Used by one thread at a time.
  */
-record Sql(Connection connection, String prefix) {
+final class Sql {
+    private final Connection connection;
+    private final String prefix;
+    private @Nullable SQLException lastFailure;
+
     interface RowMapper<R> {
         R map(ResultSet row) throws SQLException;
+    }
+
+    Sql(Connection connection, String prefix) {
+        this.connection = connection;
+        this.prefix = prefix;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    @Nullable SQLException lastFailure() {
+        return lastFailure;
+    }
+
+    /** Runs a statement as it is: without parameters or table prefix. */
+    boolean execute(String statement) {
+        try (Statement plain = connection.createStatement()) {
+            return plain.execute(statement);
+        } catch (SQLException e) {
+            throw recordFailure(e);
+        }
     }
 
     int update(String statement, @Nullable Object... parameters) {
@@ -24,7 +52,7 @@ record Sql(Connection connection, String prefix) {
             prepared.execute();
             return prepared.getUpdateCount();
         } catch (SQLException e) {
-            throw failure(e);
+            throw recordFailure(e);
         }
     }
 
@@ -32,6 +60,8 @@ record Sql(Connection connection, String prefix) {
         // Closing the statement closes its result.
         try (PreparedStatement prepared = prepare(statement)) {
             bind(prepared, parameters);
+            // With a default fetch size, PostgreSQL's driver names the statement even for a pooler.
+            prepared.setFetchSize(0);
             ResultSet rows = prepared.executeQuery();
             List<R> result = new ArrayList<>();
             while (rows.next()) {
@@ -39,7 +69,7 @@ record Sql(Connection connection, String prefix) {
             }
             return result;
         } catch (SQLException e) {
-            throw failure(e);
+            throw recordFailure(e);
         }
     }
 
@@ -58,8 +88,13 @@ record Sql(Connection connection, String prefix) {
         try {
             connection.commit();
         } catch (SQLException e) {
-            throw failure(e);
+            throw recordFailure(e);
         }
+    }
+
+    private StoreException recordFailure(SQLException e) {
+        lastFailure = e;
+        return failure(e);
     }
 
     static StoreException failure(SQLException e) {

@@ -34,6 +34,13 @@ public final class Fixtures {
                 .untilAsserted(assertion);
     }
 
+    public static void execute(String url, String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
     /** The first column of a query's rows, as text. */
     public static List<String> column(String url, String query) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url)) {
@@ -74,8 +81,8 @@ public final class Fixtures {
                         () ->
                                 new IllegalStateException(
                                         name
-                                                + " is missing: install the packages postgresql and"
-                                                + " mosquitto"))
+                                                + " is missing: install the packages postgresql,"
+                                                + " pgbouncer and mosquitto"))
                 .toString();
     }
 }

@@ -6,27 +6,25 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A PostgreSQL server in a temporary directory, started on first use and removed with the JVM. */
-public final class Postgres {
+/** A PostgreSQL server in a temporary directory, removed with the JVM at the latest. */
+public final class Postgres implements AutoCloseable {
     /** PostgreSQL refuses to run as root. */
-    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+    static final boolean ROOT = System.getProperty("user.name").equals("root");
 
     private static Postgres shared;
 
+    public final int port = Fixtures.freePort();
+
     private final Path directory = Files.createTempDirectory("rotamq-postgres");
-    private final int port = Fixtures.freePort();
     private int schemas;
 
-    private Postgres() throws Exception {
+    private Postgres() throws IOException {
         if (ROOT) {
             Files.setOwner(
                     directory,
@@ -35,38 +33,52 @@ public final class Postgres {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("nobody"));
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(this::remove));
-        run(
-                "initdb",
-                "--no-sync",
-                "--auth=trust",
-                "--username=test",
-                "--encoding=UTF8",
-                "--no-locale");
-        start();
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
+    /** The server of this JVM, started on first use. */
     public static synchronized Postgres shared() throws Exception {
         if (shared == null) {
-            shared = new Postgres();
+            Postgres server = new Postgres();
+            server.run(
+                    "initdb",
+                    "--no-sync",
+                    "--auth=trust",
+                    "--username=test",
+                    "--encoding=UTF8",
+                    "--no-locale");
+            server.start();
+            shared = server;
         }
         return shared;
+    }
+
+    /** Starts a read-only standby that replicates this server. */
+    public Postgres standby() throws Exception {
+        Postgres standby = new Postgres();
+        standby.run(
+                "pg_basebackup",
+                "--no-sync",
+                "--no-manifest",
+                "--checkpoint=fast",
+                "--write-recovery-conf",
+                "--host=" + Fixtures.HOST,
+                "--port=" + port,
+                "--username=test");
+        standby.start();
+        return standby;
+    }
+
+    /** The URL of the database {@code postgres} at a port, with the default schema. */
+    public static String url(int port) {
+        return "jdbc:postgresql://" + Fixtures.HOST + ":" + port + "/postgres?user=test";
     }
 
     /** The URL of a new, empty schema. */
     public synchronized String newSchema() throws SQLException {
         String name = "s" + ++schemas;
-        String url =
-                "jdbc:postgresql://"
-                        + Fixtures.HOST
-                        + ":"
-                        + port
-                        + "/postgres?user=test&currentSchema="
-                        + name;
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE SCHEMA " + name);
-        }
+        String url = url(port) + "&currentSchema=" + name;
+        Fixtures.execute(url, "CREATE SCHEMA " + name);
         return url;
     }
 
@@ -107,7 +119,11 @@ public final class Postgres {
         }
     }
 
-    private void remove() {
+    @Override
+    public void close() {
+        if (!Files.exists(directory)) {
+            return;
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             if (Files.exists(directory.resolve("data/postmaster.pid"))) {
                 crash();
