@@ -8,12 +8,14 @@ import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.mosquitto.MosquittoImport;
 import io.rotamq.server.security.SecretFile;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -37,23 +39,45 @@ record ImportCommand(Surroundings surroundings) {
                             defaultValue = ".",
                             description = "Where to write. Default: the working directory.")
                     Path directory,
+            @Option(
+                            names = "--root",
+                            paramLabel = "DIR",
+                            description =
+                                    "Look for the paths in FILE under this directory, as for a"
+                                            + " container: /mosquitto/config/passwd is read from"
+                                            + " DIR/mosquitto/config/passwd.")
+                    @Nullable Path root,
             @Option(names = "--force", description = "Replace existing files.") boolean force) {
         Path yaml = directory.resolve("rotamq.yaml");
         MosquittoImport imported;
         try {
-            imported = MosquittoImport.of(file);
+            if (root != null && !Files.isDirectory(root)) {
+                throw new IOException("--root " + root + ": not a directory");
+            }
+            imported = MosquittoImport.of(file, root);
             write(imported, yaml, force);
         } catch (IOException | InvalidPathException e) {
             surroundings.complain(e);
             return ExitStatus.USAGE;
         }
-        surroundings
-                .out()
-                .println(
-                        imported.notes().isEmpty()
-                                ? "Every line was carried over."
-                                : "Not carried over as written:");
-        imported.notes().forEach(note -> surroundings.out().println("  " + Table.harmless(note)));
+        PrintWriter out = surroundings.out();
+        out.println(
+                imported.notes().isEmpty()
+                        ? "Every line was carried over."
+                        : "Not carried over as written:");
+        imported.notes().forEach(note -> out.println("  " + Table.harmless(note)));
+        out.println(
+                "The admin port is off, and with it the dashboard, metrics, health checks and"
+                        + " commands such as rotamq status. To turn it on, set admin.tokens-file"
+                        + " (see rotamq token create) and admin.enabled.");
+        return check(imported, yaml);
+    }
+
+    private int check(MosquittoImport imported, Path yaml) {
+        if (!imported.missingFiles().isEmpty()) {
+            imported.missingFiles().forEach(surroundings::complain);
+            return ExitStatus.FAILED;
+        }
         try {
             ConfigurationReader.read(yaml, Map.of(), List.of())
                     .warnings()

@@ -8,7 +8,6 @@ import io.rotamq.server.config.settings.SecuritySettings.Action;
 import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -35,9 +34,9 @@ final class AclImport {
     }
 
     /** Never empty, which would allow everything. */
-    static List<AclRule> read(Path file, Report report) throws IOException {
+    static List<AclRule> read(List<Directive> lines, Report report) throws IOException {
         AclImport acl = new AclImport(report);
-        for (Directive line : Directive.read(file)) {
+        for (Directive line : lines) {
             if (line.text().contains("\t")) {
                 throw line.error("Mosquitto takes a tab as part of the word; use spaces");
             }

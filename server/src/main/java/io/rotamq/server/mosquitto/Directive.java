@@ -3,7 +3,6 @@ package io.rotamq.server.mosquitto;
 import io.rotamq.server.text.TextFile;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,24 @@ record Directive(Path file, int number, String text) {
     private static final Pattern SPACES = Pattern.compile("[ \t]+");
 
     static List<Directive> read(Path file) throws IOException {
+        return parse(file, TextFile.read(file, MAX_MEBIBYTES));
+    }
+
+    /** Reads the file that this line names; if that fails, the error names this line. */
+    List<Directive> readNamedFile(PathResolver paths) throws IOException {
+        Path named = paths.resolve(this);
+        String content;
+        try {
+            content = TextFile.read(named, MAX_MEBIBYTES);
+        } catch (IOException e) {
+            throw error(key() + " " + e.getMessage() + paths.hint(this));
+        }
+        return parse(named, content);
+    }
+
+    private static List<Directive> parse(Path file, String content) throws IOException {
         List<Directive> directives = new ArrayList<>();
-        String[] lines = TextFile.read(file, MAX_MEBIBYTES).split("\n", -1);
+        String[] lines = content.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
             Directive line = new Directive(file, i + 1, lines[i].trim());
             // Mosquitto ends a line at LF only; splitting elsewhere could uncomment a rule.
@@ -72,16 +87,6 @@ record Directive(Path file, int number, String text) {
             throw error(key() + " is not a whole number");
         }
         return Long.parseLong(word());
-    }
-
-    /** Mosquitto resolves against its working directory, which is this one or that of its file. */
-    Path path(Path configuration) throws IOException {
-        Path here = Path.of(value()).toAbsolutePath().normalize();
-        Path beside = configuration.toAbsolutePath().resolveSibling(value()).normalize();
-        if (Files.exists(here) && Files.exists(beside) && !Files.isSameFile(here, beside)) {
-            throw error(key() + " could mean " + here + " or " + beside + "; write the full path");
-        }
-        return Files.exists(here) ? here : beside;
     }
 
     String location() {

@@ -19,16 +19,23 @@ final class ListenerImport {
     private final Report report;
     private final Map<String, MosquittoListener> placed = new HashMap<>();
     private final List<MosquittoListener> enabled = new ArrayList<>();
+    private final Options security;
     private final AccessPolicy policy;
     private Map<String, String> tls = Map.of();
 
     ListenerImport(List<MosquittoListener> listeners, Report report) throws IOException {
         this.report = report;
         List<MosquittoListener> ranked = ranked(listeners);
+        this.security = ranked.getFirst().security();
         this.policy = ranked.getFirst().policy();
         for (MosquittoListener listener : ranked) {
             place(listener);
         }
+    }
+
+    /** The options that {@link #policy} comes from. */
+    Options security() {
+        return security;
     }
 
     AccessPolicy policy() {

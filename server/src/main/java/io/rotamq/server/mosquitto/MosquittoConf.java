@@ -2,6 +2,7 @@ package io.rotamq.server.mosquitto;
 
 import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,25 +10,38 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A {@code mosquitto.conf} with its includes, sorted into global and listener options. */
+/**
+ * A {@code mosquitto.conf} with its includes, sorted into global and listener options. Mosquitto
+ * keeps a current listener per file: each file starts at the default listener, and an included file
+ * does not change that of the main file.
+ */
 final class MosquittoConf {
-    private final Path file;
+    private static final String NO_LISTENER =
+            "no listener line precedes it in this file, so Mosquitto applies it to its default"
+                    + " listener, which is imported only with a port or bind_address line";
+    private static final String UNDEFINED =
+            "Mosquitto can lose a listener's options after an include_dir that adds listeners, so"
+                    + " its listener is disabled; move the line above the include_dir";
+
+    private final PathResolver paths;
     private final Report report;
     private final Options global;
     private final Options defaultListener;
     private final List<Options> listeners = new ArrayList<>();
+    private Options currentListener;
     private boolean perListener;
 
-    private MosquittoConf(Path file, Report report) {
-        this.file = file;
+    private MosquittoConf(PathResolver paths, Report report) {
+        this.paths = paths;
         this.report = report;
-        this.global = new Options(file);
-        this.defaultListener = new Options(file);
+        this.global = new Options(paths);
+        this.defaultListener = new Options(paths);
+        this.currentListener = defaultListener;
     }
 
-    static MosquittoConf read(Path file, Report report) throws IOException {
-        MosquittoConf conf = new MosquittoConf(file, report);
-        for (Directive line : Directive.read(file)) {
+    static MosquittoConf read(PathResolver paths, Report report) throws IOException {
+        MosquittoConf conf = new MosquittoConf(paths, report);
+        for (Directive line : Directive.read(paths.configuration())) {
             if (line.key().equals("include_dir")) {
                 conf.include(line);
             } else {
@@ -39,7 +53,7 @@ final class MosquittoConf {
                 || conf.defaultListener.has("bind_address")) {
             conf.listeners.addFirst(conf.defaultListener);
         } else {
-            conf.defaultListener.all().forEach(line -> report.add(line, "belongs to no listener"));
+            conf.defaultListener.all().forEach(line -> report.add(line, NO_LISTENER));
         }
         return conf;
     }
@@ -55,30 +69,35 @@ final class MosquittoConf {
     }
 
     private void include(Directive line) throws IOException {
-        Path directory = line.path(file);
-        List<Path> included;
-        try (Stream<Path> all = Files.list(directory)) {
-            included =
-                    all.filter(each -> each.getFileName().toString().matches(".+\\.conf"))
-                            .sorted(Comparator.comparing(MosquittoConf::sortKey))
-                            .toList();
-        } catch (IOException e) {
-            throw line.error("cannot list " + directory + ": " + FileErrors.cause(e));
-        }
-        for (Path each : included) {
-            for (Directive inner : Directive.read(each)) {
+        Options outer = currentListener;
+        for (Path file : includedFiles(line)) {
+            currentListener = defaultListener;
+            for (Directive inner : Directive.read(file)) {
                 add(inner);
             }
         }
+        currentListener = outer;
     }
 
-    /** Mosquitto's order: A.conf, a.conf, B.conf. */
+    private List<Path> includedFiles(Directive line) throws IOException {
+        Path directory = paths.resolve(line);
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(each -> each.getFileName().toString().matches("(?s).+\\.conf"))
+                    .sorted(Comparator.comparing(MosquittoConf::sortKey))
+                    .toList();
+        } catch (IOException e) {
+            throw line.error(
+                    "cannot list " + directory + ": " + FileErrors.cause(e) + paths.hint(line));
+        }
+    }
+
+    /** Mosquitto's order, A.conf, a.conf, B.conf: it compares bytes, and folds only ASCII. */
     private static String sortKey(Path file) {
         StringBuilder key = new StringBuilder();
-        file.getFileName()
-                .toString()
-                .chars()
-                .forEach(c -> key.append((char) Character.toUpperCase(c)).append((char) c));
+        for (byte each : file.getFileName().toString().getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) Byte.toUnsignedInt(each);
+            key.append(each < 0 ? c : Character.toUpperCase(c)).append(c);
+        }
         return key.toString();
     }
 
@@ -86,8 +105,9 @@ final class MosquittoConf {
         switch (line.key()) {
             case "include_dir" -> report.add(line, "Mosquitto ignores it in an included file");
             case "listener" -> {
-                listeners.add(new Options(file));
-                put(listeners.getLast(), line);
+                currentListener = new Options(paths);
+                listeners.add(currentListener);
+                put(currentListener, line);
             }
             case "per_listener_settings" -> {
                 if (line.flag() != perListener && hasSecurityOptions()) {
@@ -106,12 +126,17 @@ final class MosquittoConf {
     }
 
     private void addOption(Directive line) {
-        Options listener = listeners.isEmpty() ? defaultListener : listeners.getLast();
         switch (OptionKind.of(line.key())) {
             case SETTING, OTHER -> put(global, line);
-            case LISTENER -> put(listener, line);
+            case LISTENER -> putInCurrentListener(line);
             case DEFAULT_LISTENER -> put(defaultListener, line);
-            case SECURITY -> put(perListener ? listener : global, line);
+            case SECURITY -> {
+                if (perListener) {
+                    putInCurrentListener(line);
+                } else {
+                    put(global, line);
+                }
+            }
             case BRIDGE ->
                     report.add(line, "RotaMQ opens no bridges; have the other broker open it");
             case LOG ->
@@ -121,6 +146,16 @@ final class MosquittoConf {
                     report.add(line, "RotaMQ has its own store in node.data, which starts empty");
             case PROCESS -> report.add(line, "left to the service manager");
             case UNSUPPORTED -> report.add(line, "no equivalent");
+        }
+    }
+
+    private void putInCurrentListener(Directive line) {
+        // Mosquitto 2.0 points into its array of listeners, which moves when an include adds one.
+        if (currentListener != defaultListener && currentListener != listeners.getLast()) {
+            currentListener.addUndefined(line);
+            report.add(line, UNDEFINED);
+        } else {
+            put(currentListener, line);
         }
     }
 

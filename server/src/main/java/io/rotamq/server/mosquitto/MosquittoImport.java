@@ -6,6 +6,7 @@ import io.rotamq.server.config.settings.SecuritySettings.AclRule;
 import io.rotamq.server.config.settings.SecuritySettings.Action;
 import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,14 +24,19 @@ import org.jspecify.annotations.Nullable;
  * @param users the text of {@link #USERS_FILE} beside it; null if none is needed
  * @param notes one for each line that was left out or changed in meaning
  * @param listening whether any listener is enabled
+ * @param missingFiles one message for each certificate or key that the result needs and lacks
  */
 public record MosquittoImport(
-        String yaml, @Nullable String users, List<String> notes, boolean listening) {
+        String yaml,
+        @Nullable String users,
+        List<String> notes,
+        boolean listening,
+        List<String> missingFiles) {
     public static final String USERS_FILE = "users";
 
     private static final String HEADER =
             """
-            # Written by rotamq import mosquitto; see docs/migrating.md.
+            # Written by rotamq import mosquitto; see docs/get-started/migrating.md.
 
             # Off, because without admin.tokens-file it lets any local user publish past the ACL.
             admin:
@@ -40,15 +46,17 @@ public record MosquittoImport(
     /**
      * Reads a {@code mosquitto.conf} and the files that it names.
      *
+     * @param root where the absolute paths of the configuration start; null for {@code /}
      * @throws IOException when one is unreadable or invalid; the message names file and line
      */
-    public static MosquittoImport of(Path file) throws IOException {
+    public static MosquittoImport of(Path file, @Nullable Path root) throws IOException {
+        PathResolver paths = new PathResolver(file, root);
         Report report = new Report();
-        MosquittoConf conf = MosquittoConf.read(file, report);
+        MosquittoConf conf = MosquittoConf.read(paths, report);
         ListenerImport listeners = new ListenerImport(conf.listeners(), report);
         AccessPolicy policy = listeners.policy();
-        Path aclFile = policy.aclFile();
-        Path passwordFile = policy.passwordFile();
+        List<Directive> aclFile = listeners.security().readFile("acl_file");
+        List<Directive> passwordFile = listeners.security().readFile("password_file");
         List<AclRule> acl = aclFile == null ? List.of() : AclImport.read(aclFile, report);
         Map<String, String> hashes =
                 passwordFile == null
@@ -85,7 +93,25 @@ public record MosquittoImport(
                 toYaml(settings, acl),
                 verifiesUsers ? users.toString() : null,
                 notes,
-                !listeners.enabled().isEmpty());
+                !listeners.enabled().isEmpty(),
+                missingFiles(listeners.enabled(), paths));
+    }
+
+    private static List<String> missingFiles(List<MosquittoListener> listeners, PathResolver paths)
+            throws IOException {
+        List<String> missing = new ArrayList<>();
+        for (MosquittoListener listener : listeners) {
+            for (Directive line : listener.tlsFiles()) {
+                Path file = paths.resolve(line);
+                if (Files.notExists(file)) {
+                    missing.add(
+                            "%s: %s %s: there is no such file%s"
+                                    .formatted(
+                                            line.location(), line.key(), file, paths.hint(line)));
+                }
+            }
+        }
+        return missing;
     }
 
     private static boolean namesUsers(AclRule rule) {

@@ -100,11 +100,20 @@ record MosquittoListener(Options own, Options security, Options global) {
         return settings;
     }
 
+    /** The lines that name the files in {@link #tls}. */
+    List<Directive> tlsFiles() throws IOException {
+        return Stream.of("certfile", "keyfile", "cafile")
+                .limit(requiresCertificate() ? 3 : 2)
+                .map(own::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** The lines that may restrict its clients in a way that RotaMQ cannot. */
     List<Directive> restrictions() throws IOException {
         List<Directive> lines = new ArrayList<>(own.all());
         lines.addAll(global.all());
-        List<Directive> restrictions = new ArrayList<>();
+        List<Directive> restrictions = new ArrayList<>(own.undefined());
         for (Directive line : lines) {
             if (restricts(line)) {
                 restrictions.add(line);

@@ -7,7 +7,7 @@ enum OptionKind {
     /** Becomes a setting that has no bearing on access. */
     SETTING(
             "allow_duplicate_messages|max_inflight_messages|max_keepalive|max_packet_size|max_queued_(bytes|messages)|message_size_limit|persistence|persistent_client_expiration|retain_available|sys_interval"),
-    /** Belongs to the listener above it. */
+    /** Belongs to the listener above it in the same file. */
     LISTENER(
             "protocol|certfile|keyfile|cafile|capath|crlfile|require_certificate|tls_version|tls_engine|tls_keyform|bind_interface|socket_domain|mount_point|psk_hint|use_(identity|subject)_as_username|use_username_as_clientid|max_connections|max(imum)?_qos|max_topic_alias"),
     /** Belongs to the default listener, wherever it stands. */

@@ -2,6 +2,7 @@ package io.rotamq.server.mosquitto;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,16 +10,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of one scope: the broker or a listener. The last line with a key wins. */
 final class Options {
-    private final Path configuration;
+    private final PathResolver paths;
     private final Map<String, Directive> byKey = new LinkedHashMap<>();
+    private final List<Directive> undefined = new ArrayList<>();
 
-    Options(Path configuration) {
-        this.configuration = configuration;
+    Options(PathResolver paths) {
+        this.paths = paths;
     }
 
     /** Returns the line that this one overrides. */
     @Nullable Directive put(Directive line) {
         return byKey.put(line.key(), line);
+    }
+
+    /** Records a line that Mosquitto may or may not apply to this scope. */
+    void addUndefined(Directive line) {
+        undefined.add(line);
+    }
+
+    List<Directive> undefined() {
+        return undefined;
     }
 
     @Nullable Directive get(String key) {
@@ -45,6 +56,12 @@ final class Options {
 
     @Nullable Path path(String key) throws IOException {
         Directive line = get(key);
-        return line == null ? null : line.path(configuration);
+        return line == null ? null : paths.resolve(line);
+    }
+
+    /** The lines of the file that an option names; null without the option. */
+    @Nullable List<Directive> readFile(String key) throws IOException {
+        Directive line = get(key);
+        return line == null ? null : line.readNamedFile(paths);
     }
 }

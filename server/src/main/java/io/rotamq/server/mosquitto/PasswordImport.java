@@ -1,10 +1,9 @@
 package io.rotamq.server.mosquitto;
 
 import io.rotamq.server.security.UsersFile;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -13,10 +12,10 @@ final class PasswordImport {
     private PasswordImport() {}
 
     /** The hashes by user name. */
-    static Map<String, String> read(Path file, boolean hasAcl, Report report) throws IOException {
+    static Map<String, String> read(List<Directive> lines, boolean hasAcl, Report report) {
         Map<String, String> hashes = new LinkedHashMap<>();
         Map<String, Directive> seen = new HashMap<>();
-        for (Directive line : Directive.read(file)) {
+        for (Directive line : lines) {
             String[] parts = line.text().split(":", 2);
             String name = parts[0].trim();
             String subject = "user " + name;

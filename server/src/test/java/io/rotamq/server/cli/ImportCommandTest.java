@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,8 +33,8 @@ class ImportCommandTest {
     @Test
     void followsIncludesAndListsWhatItLeavesOutWithoutSecrets() throws Exception {
         Files.createDirectory(directory.resolve("conf.d"));
-        write("conf.d/a.conf", "listener 9001 ::1;allow_anonymous true");
-        write("conf.d/B.conf", "protocol websockets;allow_anonymous false;password_file passwd");
+        write("conf.d/a.conf", "listener 9001 ::1;allow_anonymous true;protocol websockets");
+        write("conf.d/B.conf", "allow_anonymous false;password_file passwd");
         write("conf.d/c.conf.old", "allow_anonymous true");
 
         Cli result =
@@ -60,6 +61,82 @@ class ImportCommandTest {
                         "session.max-queued-messages: 100000000");
         assertThat(Files.getPosixFilePermissions(directory.resolve("users")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aListenerOptionDoesNotReachTheListenerOfAnotherFile() throws Exception {
+        Files.createDirectory(directory.resolve("conf.d"));
+        write("conf.d/a.conf", "allow_anonymous true;protocol websockets");
+
+        Cli result = run("per_listener_settings true;listener 1884;include_dir conf.d");
+
+        assertThat(result.out()).contains("a.conf:1: allow_anonymous: no listener line precedes");
+        assertThat(settings())
+                .contains(
+                        "mqtt.enabled: true",
+                        "websocket.enabled: false",
+                        "security.allow-anonymous: false");
+    }
+
+    @Test
+    void anOptionThatMosquittoCanLoseAfterAnIncludeDisablesItsListener() throws Exception {
+        Files.createDirectory(directory.resolve("conf.d"));
+        write("conf.d/a.conf", "listener 9001;protocol websockets;password_file passwd");
+
+        Cli result =
+                run(
+                        "per_listener_settings true;listener 1884;password_file passwd;include_dir"
+                                + " conf.d;allow_anonymous true");
+
+        assertThat(result.out()).contains("conf:5: allow_anonymous: Mosquitto can lose");
+        assertThat(settings())
+                .contains(
+                        "mqtt.enabled: false",
+                        "websocket.enabled: true",
+                        "security.allow-anonymous: false");
+    }
+
+    @Test
+    void findsTheFilesOfAContainerUnderARoot() throws Exception {
+        Path config =
+                Files.createDirectories(directory.resolve("mosquitto/config/conf.d")).getParent();
+        write("mosquitto/config/passwd", "bob:" + HASH);
+        write("mosquitto/config/acl", "user bob;topic jobs");
+        write("mosquitto/config/tls.pem", "");
+        write("mosquitto/config/conf.d/a.conf", "acl_file /../mosquitto/config/acl");
+
+        Cli result =
+                run(
+                        "listener 8883;password_file /mosquitto/config/passwd;certfile"
+                                + " /mosquitto/config/tls.pem;keyfile mosquitto/config/tls.pem;"
+                                + "include_dir /mosquitto/config/conf.d",
+                        "--root",
+                        directory.toString());
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.out()).contains("The admin port is off", "admin.tokens-file");
+        assertThat(directory.resolve("users")).hasContent("bob:" + HASH);
+        assertThat(directory.resolve("rotamq.yaml"))
+                .content()
+                .contains("jobs", config.resolve("tls.pem").toString());
+    }
+
+    @Test
+    void aMissingCertificateIsNamedWithItsLine() throws Exception {
+        Cli result = run("listener 8883;certfile /no/such/tls.pem;keyfile passwd");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err())
+                .contains("conf:2: certfile /no/such/tls.pem: there is no such file", "--root")
+                .doesNotContain("keyfile");
+    }
+
+    @Test
+    void aRootMustBeADirectory() throws Exception {
+        Cli result = run("listener 1884", "--root", directory.resolve("missing").toString());
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).contains("--root", "not a directory");
     }
 
     @Test
@@ -148,6 +225,9 @@ class ImportCommandTest {
     @ParameterizedTest
     @CsvSource({
         "acl_file missing, '', missing: cannot read",
+        "#;password_file /no/such/passwd, '', conf:2: password_file /no/such/passwd: cannot read",
+        "password_file /no/such/passwd, '', with --root",
+        "include_dir /no/such/conf.d, '', with --root",
         "listener http, '', conf:1: listener is not",
         "allow_anonymous maybe, '', neither true nor false",
         "include_dir missing, '', cannot list",
@@ -174,13 +254,11 @@ class ImportCommandTest {
         assertThat(settings()).contains("mqtt.port: 1884", "security.allow-anonymous: true");
     }
 
-    private Cli run(String conf) throws IOException {
-        return Cli.run(
-                "import",
-                "mosquitto",
-                write("mosquitto.conf", conf).toString(),
-                "--output",
-                directory.toString());
+    private Cli run(String conf, String... options) throws IOException {
+        String file = write("mosquitto.conf", conf).toString();
+        Stream<String> command =
+                Stream.of("import", "mosquitto", file, "--output", directory.toString());
+        return Cli.run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     private List<String> settings() throws Exception {
