@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -180,6 +181,60 @@ class JwtLoginTest {
     }
 
     @Test
+    void aKeyIsReplacedEvenBesideUnusableOnes() throws Exception {
+        String old = sign(ec, "ES256", NORTH);
+        RawClient revoked = login(old);
+        JWK next = new ECKeyGenerator(Curve.P_256).generate();
+
+        writeEntries(String.join(",", unusableKeys()) + "," + next.toPublicJWK());
+
+        revoked.expectDisconnect(0x87);
+        assertRefused(old, "signature");
+        login(sign(next, "ES256", NORTH));
+        Cli check = Cli.run("config", "check", file(JWT).toString());
+        assertThat(check.status()).isZero();
+        assertThat(check.err().lines().filter(line -> line.contains("jwks.json: skipped key")))
+                .hasSameSizeAs(unusableKeys());
+        assertThat(check.err())
+                .contains("key 1 (kid \"curve\"): ", "P-999", "Ed25519", "RSA-OAEP", "only 48 bits")
+                .doesNotContain("c2VzYW1l");
+    }
+
+    @Test
+    void aKeyIsRemovedEvenIfItsOnlySuccessorIsUnusable() throws Exception {
+        String old = sign(ec, "ES256", NORTH);
+        RawClient revoked = login(old);
+
+        writeEntries(unusableKeys().getFirst());
+
+        revoked.expectDisconnect(0x87);
+        assertRefused(old, "signature");
+        assertThatThrownBy(() -> broker.reload(configuration(JWT))).hasMessageContaining("P-999");
+        assertRefused(old, "signature");
+    }
+
+    @Test
+    void configCheckRefusesAKeySetWithoutAUsableKey() throws Exception {
+        for (String key : unusableKeys()) {
+            writeEntries(key);
+
+            Cli check = Cli.run("config", "check", file(JWT).toString());
+
+            assertThat(check.status()).as(key).isEqualTo(2);
+            assertThat(check.err()).contains("skipped key 1", "no usable signature key");
+        }
+    }
+
+    @Test
+    void anEmptyKeySetRemovesEveryKey() throws Exception {
+        RawClient revoked = login(sign(ec, "ES256", NORTH));
+
+        writeEntries("");
+
+        revoked.expectDisconnect(0x87);
+    }
+
+    @Test
     void aReloadAppliesIssuerAudienceAndClaim() throws Exception {
         RawClient before = login(token(NORTH));
 
@@ -208,14 +263,8 @@ class JwtLoginTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "null",
-                "{\"keys\": [",
-                "{\"keys\": [{\"kty\": \"oct\", \"k\": \"AA\"}]}"
-            })
-    void aBadKeyFileChangesNothing(String text) throws Exception {
+    @ValueSource(strings = {"", "null", "{}", "{\"keys\": 1}", "{\"keys\": ["})
+    void textThatIsNoKeySetChangesNothing(String text) throws Exception {
         Files.writeString(directory.resolve("jwks.json"), text);
 
         assertThatThrownBy(() -> broker.reload(configuration(JWT)))
@@ -291,6 +340,26 @@ class JwtLoginTest {
 
     private static void writeKeys(JWK... keys) throws IOException {
         Files.writeString(directory.resolve("jwks.json"), new JWKSet(List.of(keys)).toString());
+    }
+
+    private static void writeEntries(String entries) throws IOException {
+        Files.writeString(directory.resolve("jwks.json"), "{\"keys\": [" + entries + "]}");
+    }
+
+    private static List<String> unusableKeys() {
+        return Stream.of(
+                        "{'kty': 'EC', 'kid': 'curve', 'crv': 'P-999', 'x': 'AA', 'y': 'AA'}",
+                        "{'kty': 'EC', 'crv': 'P-256', 'x': 'AA', 'y': 'AA'}",
+                        "{'kty': 'OKP', 'crv': 'Ed25519', 'x': '" + "A".repeat(43) + "'}",
+                        "{'kty': 'AKP', 'alg': 'ML-DSA-44', 'pub': 'AA'}",
+                        "{'kty': 'oct', 'k': 'c2VzYW1l'}",
+                        "{'kty': 'RSA', 'e': 'AQAB'}",
+                        "{'kid': 7}",
+                        "null",
+                        "{'use': 'enc', " + rsa.toPublicJWK().toString().substring(1),
+                        "{'alg': 'RSA-OAEP', " + rsa.toPublicJWK().toString().substring(1))
+                .map(key -> key.replace('\'', '"'))
+                .toList();
     }
 
     private static Configuration configuration(String security) throws Exception {

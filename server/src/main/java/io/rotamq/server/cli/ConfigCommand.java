@@ -70,7 +70,7 @@ final class ConfigCommand implements Callable<Integer> {
             }
             try {
                 LoadedConfiguration loaded = ConfigurationReader.read(file, Map.of(), List.of());
-                Security.of(loaded.configuration().security()); // reads the users and JWT keys
+                Security.check(loaded.configuration().security()).forEach(surroundings::warn);
                 loaded.warnings().forEach(surroundings::warn);
                 long count = loaded.settingsSet();
                 String settings = count == 1 ? " setting" : " settings";

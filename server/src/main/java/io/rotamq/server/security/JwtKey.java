@@ -1,14 +1,16 @@
 package io.rotamq.server.security;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.CurveBasedJWK;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyOperation;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
@@ -18,10 +20,8 @@ import io.rotamq.server.config.settings.JwtSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.text.ParseException;
-import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +33,9 @@ record JwtKey(JWK jwk, JWSVerifier verifier, long version) {
     // Both minimums are from RFC 7518, section 3.
     private static final int MIN_SECRET_BYTES = 32;
     private static final int MIN_RSA_BITS = 2048;
+
+    /** Nimbus also accepts secp256k1, whose signatures the JDK cannot verify. */
+    private static final Set<Curve> CURVES = Set.of(Curve.P_256, Curve.P_384, Curve.P_521);
 
     static JwtKey ofSecret(JwtSettings settings) throws IOException {
         byte[] secret = settings.secret().getBytes(StandardCharsets.UTF_8);
@@ -47,30 +50,33 @@ record JwtKey(JWK jwk, JWSVerifier verifier, long version) {
                     "security.jwt.secret has %d bytes; HS256 needs at least %d"
                             .formatted(secret.length, MIN_SECRET_BYTES));
         }
-        return of(new OctetSequenceKey.Builder(secret).build(), settings).orElseThrow();
+        try {
+            return of(new OctetSequenceKey.Builder(secret).build(), settings);
+        } catch (JOSEException e) {
+            throw new IOException("security.jwt.secret: " + e.getMessage(), e);
+        }
     }
 
-    /** The signature keys of a key set. Others are skipped, as RFC 7517 asks. */
-    static List<JwtKey> ofKeySet(String json, JwtSettings settings) throws IOException {
-        List<JWK> all;
-        try {
-            all = JWKSet.parse(json).getKeys();
-        } catch (ParseException | RuntimeException e) { // Nimbus throws both on malformed input
-            throw new IOException(
-                    settings.jwksFile() + ": not a JSON Web Key Set: " + e.getMessage(), e);
+    /**
+     * Makes a key of a key set's entry.
+     *
+     * @throws JOSEException when it cannot verify tokens; the message says why
+     */
+    static JwtKey of(JWK jwk, JwtSettings settings) throws JOSEException {
+        if (!isForSignatures(jwk)) {
+            throw new JOSEException("its use or key_ops exclude signature verification");
         }
-        List<JwtKey> usable =
-                all.stream()
-                        .filter(JwtKey::isForSignatures)
-                        .flatMap(jwk -> of(jwk, settings).stream())
-                        .toList();
-        if (usable.isEmpty() && !all.isEmpty()) {
-            throw new IOException(
-                    settings.jwksFile()
-                            + ": no usable signature key; supported: RSA from 2048 bits, EC, oct"
-                            + " from 256 bits");
+        JWSVerifier verifier = verifier(jwk);
+        if (jwk.getAlgorithm() != null
+                && !verifier.supportedJWSAlgorithms()
+                        .contains(JWSAlgorithm.parse(jwk.getAlgorithm().getName()))) {
+            throw new JOSEException("it cannot verify its alg " + jwk.getAlgorithm());
         }
-        return usable;
+        long version =
+                ByteBuffer.wrap(jwk.computeThumbprint().decode()).getLong()
+                        ^ Objects.hash(
+                                settings.issuer(), settings.audience(), settings.usernameClaim());
+        return new JwtKey(jwk, verifier, version);
     }
 
     boolean verifies(SignedJWT token) {
@@ -94,24 +100,15 @@ record JwtKey(JWK jwk, JWSVerifier verifier, long version) {
                         || jwk.getKeyOperations().contains(KeyOperation.VERIFY));
     }
 
-    private static Optional<JwtKey> of(JWK jwk, JwtSettings settings) {
-        try {
-            JWSVerifier verifier =
-                    switch (jwk) {
-                        case RSAKey rsa when rsa.size() >= MIN_RSA_BITS -> new RSASSAVerifier(rsa);
-                        case ECKey ec -> new ECDSAVerifier(ec);
-                        case OctetSequenceKey secret -> new MACVerifier(secret);
-                        default -> null;
-                    };
-            long version =
-                    ByteBuffer.wrap(jwk.computeThumbprint().decode()).getLong()
-                            ^ Objects.hash(
-                                    settings.issuer(),
-                                    settings.audience(),
-                                    settings.usernameClaim());
-            return Optional.ofNullable(verifier).map(usable -> new JwtKey(jwk, usable, version));
-        } catch (JOSEException unsupported) {
-            return Optional.empty();
-        }
+    private static JWSVerifier verifier(JWK jwk) throws JOSEException {
+        return switch (jwk) {
+            case RSAKey rsa when rsa.size() >= MIN_RSA_BITS -> new RSASSAVerifier(rsa);
+            case ECKey ec when CURVES.contains(ec.getCurve()) -> new ECDSAVerifier(ec);
+            case OctetSequenceKey secret when secret.size() >= MIN_SECRET_BYTES * Byte.SIZE ->
+                    new MACVerifier(secret);
+            case CurveBasedJWK other ->
+                    throw new JOSEException("the curve " + other.getCurve() + " is not supported");
+            default -> throw new JOSEException("it has only " + jwk.size() + " bits");
+        };
     }
 }

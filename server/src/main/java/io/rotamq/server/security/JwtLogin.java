@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 final class JwtLogin {
     private static final Logger LOG = LoggerFactory.getLogger(JwtLogin.class);
     private static final int MAX_MEBIBYTES = 1;
+    private static final String NO_USABLE_KEY =
+            "the file has no usable signature key (supported: RSA from 2048 bits, EC on P-256,"
+                    + " P-384 or P-521, oct from 256 bits)";
 
     /** Three Base64url parts, the first of which encodes a JSON object. */
     private static final Pattern TOKEN =
@@ -28,13 +31,19 @@ final class JwtLogin {
     private volatile JwtVerifier verifier;
 
     // Guarded by this.
-    private String keySet;
+    private String fileText;
+    private JwtKeySet keySet;
     private @Nullable String lastError;
 
     private JwtLogin(JwtSettings settings) throws IOException {
         this.settings = settings;
-        this.keySet = readKeySet(settings);
-        this.verifier = load(settings, keySet);
+        this.fileText = readKeySet(settings);
+        this.keySet =
+                settings.jwksFile() == null ? JwtKeySet.EMPTY : JwtKeySet.parse(fileText, settings);
+        if (keySet.hasOnlyUnusableKeys()) {
+            throw new IOException(String.join("; ", keySet.skipped()) + "; " + NO_USABLE_KEY);
+        }
+        this.verifier = newVerifier(settings, keySet);
     }
 
     /**
@@ -60,24 +69,46 @@ final class JwtLogin {
         return verifier;
     }
 
-    /** True if the keys have changed. An invalid or missing file changes nothing. */
+    /** A message for each key of the file that is not in use. */
+    synchronized List<String> skippedKeys() {
+        return keySet.skipped();
+    }
+
+    void logSkippedKeys() {
+        skippedKeys().forEach(message -> LOG.warn("{}", message));
+    }
+
+    /**
+     * True if the keys have changed. Any key set replaces them, even one without a usable key. A
+     * missing file, or text that is no key set, changes nothing: it may be half written.
+     */
     synchronized boolean poll() {
         try {
             String text = readKeySet(settings);
-            boolean changed = !text.equals(keySet);
+            boolean changed = !text.equals(fileText);
             if (changed) {
-                verifier = load(settings, text);
-                keySet = text;
-                LOG.info("Read the JWT keys from {}", settings.jwksFile());
+                replaceKeys(JwtKeySet.parse(text, settings));
+                fileText = text;
             }
             lastError = null;
             return changed;
         } catch (IOException e) {
             if (!Objects.equals(e.getMessage(), lastError)) {
                 lastError = e.getMessage();
-                LOG.warn("The JWT keys stay as they were: {}", lastError);
+                LOG.warn("The JWT keys stay as they were, removed ones included: {}", lastError);
             }
             return false;
+        }
+    }
+
+    private void replaceKeys(JwtKeySet next) throws IOException {
+        verifier = newVerifier(settings, next);
+        keySet = next;
+        logSkippedKeys();
+        if (next.hasOnlyUnusableKeys()) {
+            LOG.error("Removed all JWT keys of {}: {}", settings.jwksFile(), NO_USABLE_KEY);
+        } else {
+            LOG.info("Read {} JWT keys from {}", next.keys().size(), settings.jwksFile());
         }
     }
 
@@ -86,14 +117,13 @@ final class JwtLogin {
         return file == null ? "" : TextFile.read(file, MAX_MEBIBYTES);
     }
 
-    private static JwtVerifier load(JwtSettings settings, String keySet) throws IOException {
+    private static JwtVerifier newVerifier(JwtSettings settings, JwtKeySet keySet)
+            throws IOException {
         List<JwtKey> keys = new ArrayList<>();
         if (!settings.secret().isEmpty()) {
             keys.add(JwtKey.ofSecret(settings));
         }
-        if (settings.jwksFile() != null) {
-            keys.addAll(JwtKey.ofKeySet(keySet, settings));
-        }
+        keys.addAll(keySet.keys());
         return new JwtVerifier(settings, keys);
     }
 }

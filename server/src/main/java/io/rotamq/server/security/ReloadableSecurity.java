@@ -15,11 +15,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The users, JWT keys and ACL of a running broker, which a reload replaces together. Thread-safe.
  */
 public final class ReloadableSecurity implements Authenticator, Authorizer, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadableSecurity.class);
     private static final long POLL_MILLIS = 500;
 
     private final ScheduledExecutorService watcher =
@@ -35,6 +38,9 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
             Path file = settings.usersFile();
             Users users = file == null ? null : Users.open(file, previous);
             JwtLogin jwt = JwtLogin.open(settings.jwt());
+            if (jwt != null) {
+                jwt.logSkippedKeys();
+            }
             return new Snapshot(users, jwt, Security.of(settings, users, jwt));
         }
     }
@@ -85,6 +91,14 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     }
 
     private void poll() {
+        try {
+            pollFiles();
+        } catch (RuntimeException e) { // it would cancel the schedule, and all later revocations
+            LOG.error("Checking the users and JWT keys for changes failed", e);
+        }
+    }
+
+    private void pollFiles() {
         Users users = current.users();
         if (users != null && users.poll()) {
             onChange.run();

@@ -6,6 +6,7 @@ import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.Preparation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,20 @@ public record Security(
     public static Security of(SecuritySettings settings) throws IOException {
         Path file = settings.usersFile();
         return of(settings, file == null ? null : Users.open(file), JwtLogin.open(settings.jwt()));
+    }
+
+    /**
+     * Reads the users and JWT keys as a start would, and returns the warnings.
+     *
+     * @throws IOException when their file cannot be used; the message is for operators
+     */
+    public static List<String> check(SecuritySettings settings) throws IOException {
+        Path file = settings.usersFile();
+        if (file != null) {
+            Users.open(file);
+        }
+        JwtLogin jwt = JwtLogin.open(settings.jwt());
+        return jwt == null ? List.of() : jwt.skippedKeys();
     }
 
     static Security of(SecuritySettings settings, @Nullable Users users, @Nullable JwtLogin jwt) {
