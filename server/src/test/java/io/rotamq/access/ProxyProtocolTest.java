@@ -104,8 +104,21 @@ class ProxyProtocolTest {
     }
 
     @Test
+    void portZeroIsAcceptedInBothVersions() {
+        RawClient text = broker.open().level(5);
+        text.send(withConnect("PROXY TCP4 192.0.2.7 192.0.2.1 0 0\r\n")).expect(Type.CONNACK);
+        assertAddress(text, "192.0.2.7:0");
+
+        RawClient binary = broker.open().level(5);
+        binary.send(withConnect(V2 + "!\21\0\14\300\0\2\10\300\0\2\1\0\0\0\0"))
+                .expect(Type.CONNACK);
+        assertAddress(binary, "192.0.2.8:0");
+    }
+
+    @Test
     void aHeaderWithoutAnAddressKeepsThePeers() {
-        for (String header : List.of("PROXY UNKNOWN\r\n", V2 + " \0\0\0")) {
+        for (String header :
+                List.of("PROXY UNKNOWN\r\n", "PROXY UNKNOWN ::1 ::1 1 2\r\n", V2 + " \0\0\0")) {
             assertThat(broker.open().level(5).send(withConnect(header)).expect(Type.CONNACK).code())
                     .isZero();
         }
@@ -117,6 +130,10 @@ class ProxyProtocolTest {
                 List.of(
                         "",
                         "PROXY TCP4 name 192.0.2.1 1 2\r\n",
+                        "PROXY TCP4 192.0.2.7 192.0.2.1 65536 2\r\n",
+                        "PROXY TCP4 192.0.2.7 192.0.2.1 1 -2\r\n",
+                        "PROXY TCP4 2001:db8::7 192.0.2.1 1 2\r\n",
+                        "PROXY TCP4 192.0.2.7 192.0.2.1 1 2\n",
                         "PROXY " + "x".repeat(200),
                         V2 + "!\21\0\1x",
                         V2 + "!\21\40\0" + "\0".repeat(8192))) {

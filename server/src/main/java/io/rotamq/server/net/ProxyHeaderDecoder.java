@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.ProtocolDetectionResult;
 import io.netty.handler.codec.ProtocolDetectionState;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
+import io.netty.handler.codec.haproxy.HAProxyProtocolVersion;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
@@ -28,6 +30,7 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
     private static final int MAX_TLV_BYTES = 4096;
 
     private boolean refused;
+    private boolean textHeaderRead;
 
     ProxyHeaderDecoder() {
         super(MAX_TLV_BYTES);
@@ -52,16 +55,24 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
             in.release();
         }
         super.channelRead(context, copy);
+        if (textHeaderRead) {
+            context.pipeline().remove(this); // passes on the bytes after the header
+        }
     }
 
     @Override
     protected void callDecode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (detectProtocol(in).state() == ProtocolDetectionState.INVALID) {
+        ProtocolDetectionResult<HAProxyProtocolVersion> detected = detectProtocol(in);
+        if (detected.state() == ProtocolDetectionState.INVALID) {
             refuse(context, in, "the connection does not begin with a PROXY protocol header");
             return;
         }
         try {
-            super.callDecode(context, in, out);
+            if (detected.detectedProtocol() == HAProxyProtocolVersion.V1) {
+                readTextHeader(context.channel(), in);
+            } else if (detected.detectedProtocol() == HAProxyProtocolVersion.V2) {
+                super.callDecode(context, in, out);
+            }
             if (!out.isEmpty()) {
                 accept(context.channel(), (HAProxyMessage) out.getFirst());
             }
@@ -71,6 +82,14 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
         } finally {
             out.forEach(ReferenceCountUtil::release);
             out.clear();
+        }
+    }
+
+    private void readTextHeader(Channel channel, ByteBuf in) {
+        ProxyTextHeader header = ProxyTextHeader.read(in);
+        textHeaderRead = header != null;
+        if (header != null && header.source() != null) {
+            channel.attr(CLIENT).set(header.source());
         }
     }
 
