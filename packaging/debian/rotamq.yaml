@@ -1,5 +1,5 @@
 # RotaMQ, with the settings recommended for a new installation.
-# Reference: /usr/share/doc/rotamq/docs/configuration.md
+# Reference: /usr/share/doc/rotamq/docs/reference/configuration.md
 # Check:     rotamq config check /etc/rotamq/rotamq.yaml
 # Apply:     systemctl restart rotamq (reload is enough for users, ACL, sharing and log level)
 
