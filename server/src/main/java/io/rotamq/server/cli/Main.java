@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.AutoComplete;
@@ -76,10 +77,11 @@ public final class Main implements Callable<Integer> {
     public void runAndExit(String... arguments) {
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);
-        int status =
-                run(
-                        new Surroundings(System.getenv(), out, err, PasswordPrompt.ofTheProcess()),
-                        arguments);
+        Surroundings surroundings =
+                new Surroundings(System.getenv(), out, err, PasswordPrompt.ofTheProcess());
+        Optional<String> undecodable = ArgumentEncoding.problem(arguments);
+        undecodable.ifPresent(surroundings::complain);
+        int status = undecodable.isPresent() ? ExitStatus.USAGE : run(surroundings, arguments);
         out.flush();
         err.flush();
         stopSignal.exit(status);

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +17,12 @@ public interface PasswordPrompt {
     @Nullable String read(String prompt) throws IOException;
 
     /** On the terminal, twice and without echo; without a terminal, a line of standard input. */
-    @SuppressWarnings("SystemConsoleNull") // it says it can be, and costs nothing to believe
+    @SuppressWarnings("SystemConsoleNull") // the Javadoc allows null
     static PasswordPrompt ofTheProcess() {
         return prompt -> {
             Console console = System.console();
             if (console == null || !console.isTerminal()) {
-                return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                        .readLine();
+                return readLine();
             }
             char[] first = console.readPassword("%s", prompt);
             char[] second = console.readPassword("Again: ");
@@ -31,5 +31,26 @@ public interface PasswordPrompt {
             }
             return first == null ? null : new String(first);
         };
+    }
+
+    /** Decodes strictly: a replacement character would set a password that nobody knows. */
+    private static @Nullable String readLine() throws IOException {
+        // Latin-1 keeps the bytes, so that only the first line has to be valid.
+        String line =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1))
+                        .readLine();
+        if (line == null) {
+            return null;
+        }
+        try {
+            String text =
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(StandardCharsets.ISO_8859_1.encode(line))
+                            .toString();
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        } catch (CharacterCodingException e) {
+            throw new IOException("the password on standard input is not UTF-8 text", e);
+        }
     }
 }
