@@ -18,10 +18,10 @@ import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
+import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
-import io.rotamq.server.net.Preparation;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
 import io.rotamq.server.sharing.NodeSharing;
@@ -109,7 +109,7 @@ public final class Broker implements RunningBroker {
     public static Broker start(
             Configuration configuration, Authenticator authenticator, Authorizer authorizer)
             throws StartException {
-        Security security = new Security(authenticator, authorizer, Preparation.NONE);
+        Security security = new Security(authenticator, authorizer, ConnectPrecheck.NONE);
         return start(configuration, security, RocksDbStore::open);
     }
 
@@ -161,7 +161,7 @@ public final class Broker implements RunningBroker {
             broker.sharing = sharing;
             StreamService streams = broker.openStreams(configuration);
             broker.recover();
-            loops.start(node, security.preparation());
+            loops.start(node, security.precheck());
             broker.awaitRecoveryTasks();
 
             if (membership != null) {

@@ -65,7 +65,7 @@ public final class Main implements Callable<Integer> {
 
     /** The command line of this process. */
     public Main(BrokerStarter starter) {
-        this(starter, new StopSignal.OfTheProcess());
+        this(starter, new StopSignal.ProcessSignals());
     }
 
     Main(BrokerStarter starter, StopSignal stopSignal) {

@@ -25,11 +25,11 @@ interface StopSignal {
      * the signal as exit status; an orderly stop is no failure, so the hook waits for the main
      * thread to finish its work and ends the process with the status that this gives.
      */
-    final class OfTheProcess implements StopSignal {
+    final class ProcessSignals implements StopSignal {
         /**
          * Longer than any orderly stop; a stop that hangs must not keep a machine from rebooting.
          */
-        private static final long LONGEST_STOP_SECONDS = 60;
+        private static final long STOP_TIMEOUT_SECONDS = 60;
 
         private final CountDownLatch requested = new CountDownLatch(1);
         private final CountDownLatch finished = new CountDownLatch(1);
@@ -65,7 +65,7 @@ interface StopSignal {
             requested.countDown();
             boolean orderly = false;
             try {
-                orderly = finished.await(LONGEST_STOP_SECONDS, TimeUnit.SECONDS);
+                orderly = finished.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

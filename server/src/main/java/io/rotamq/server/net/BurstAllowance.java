@@ -11,7 +11,7 @@ final class BurstAllowance {
     /** A burst may be this many times the outbound buffer. */
     private static final int FACTOR = 16;
 
-    private static final long LONGEST = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long limit;
     private final long startedAt;
@@ -25,7 +25,7 @@ final class BurstAllowance {
 
     /** Whether one more message may follow so many pending bytes. */
     boolean allows(long pending, long nanos) {
-        spent |= pending > limit || nanos - startedAt > LONGEST;
+        spent |= pending > limit || nanos - startedAt > MAX_NANOS;
         if (!spent) {
             granted = Math.max(granted, pending);
         }

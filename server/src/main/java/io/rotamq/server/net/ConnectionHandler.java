@@ -31,12 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything happens on the loop that the channel is registered with. Only {@link #moveTo}
  * changes that, before anything but CONNECT was dealt with.
  */
-final class ConnectionHandler extends ChannelInboundHandlerAdapter implements HeldBytes.Holder {
+final class ConnectionHandler extends ChannelInboundHandlerAdapter
+        implements InboundMemory.Evictable {
     /** Why nothing is read: the core said so. */
     static final int BY_CORE = 1;
 
     /** The peer does not read what it is sent. */
-    static final int DEAF = 2;
+    static final int SLOW_READER = 2;
 
     /** The mailbox of another shard is full. */
     static final int CONGESTED = 4;
@@ -45,7 +46,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     private static final int MOVING = 8;
 
     /** Something is found out about the CONNECT, elsewhere. */
-    private static final int PREPARING = 16;
+    private static final int PRECHECKING = 16;
 
     /** How long a peer that half-closed after its CONNECT may wait for the password check. */
     private static final long HALF_CLOSED_GRACE_MILLIS = 1_000;
@@ -56,9 +57,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     record Rejection(EventType type, String reason) {}
 
     private final Channel channel;
-    private final Outbound outbound;
+    private final OutboundBuffer outbound;
     private final MqttConnection connection;
-    private final Inbound inbound;
+    private final PacketReader reader;
     private ShardLoop loop;
     private @Nullable Client client;
     private int pauses;
@@ -68,28 +69,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     private boolean inputEnded;
 
     /** Whether what there is to find out about the CONNECT was asked for. */
-    private boolean prepared;
+    private boolean precheckStarted;
 
     /** Volatile, because a timer of the first loop reads it after the connection has moved. */
-    private volatile boolean preparing;
+    private volatile boolean prechecking;
 
-    /** Since when much of a cut packet is held, as {@link HeldBytes} counts; 0: it is not. */
-    private long holdsSince;
+    /** Since when much of a cut packet is held, as {@link InboundMemory} counts; 0: it is not. */
+    private long memoryTicket;
 
     /**
-     * @param bare whether nothing but this is in the channel's pipeline
+     * @param plainTcp whether nothing but this is in the channel's pipeline
      */
     ConnectionHandler(
             Channel channel,
             ShardLoop loop,
-            boolean bare,
+            boolean plainTcp,
             String listener,
             TransportLimits limits) {
         this.channel = channel;
         this.loop = loop;
-        this.inbound =
-                new Inbound(channel.alloc(), limits.decoder(), loop.topics(), loop.heldBytes());
-        this.outbound = new Outbound(channel, bare);
+        this.reader =
+                new PacketReader(
+                        channel.alloc(), limits.decoder(), loop.topics(), loop.inboundMemory());
+        this.outbound = new OutboundBuffer(channel, plainTcp);
         this.connection = new MqttConnection(this, channel, outbound, listener, limits);
     }
 
@@ -128,9 +130,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
         shard.beginBatch();
         try {
             if (in == null) {
-                inbound.resume(this);
+                reader.resume(this);
             } else {
-                inbound.read(in, this);
+                reader.read(in, this);
             }
         } catch (MqttException bad) {
             refuse(bad);
@@ -140,87 +142,87 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
             decoding = false;
             shard.endBatch();
         }
-        noteHeld();
+        trackPartialPacket();
         applyPauses();
     }
 
-    private void noteHeld() {
-        HeldBytes all = loop.heldBytes();
-        if (inbound.isHolding()) {
-            holdsSince = holdsSince == 0 ? all.enter(this) : holdsSince;
-            all.relieve();
-        } else if (holdsSince != 0) {
-            all.leave(holdsSince);
-            holdsSince = 0;
+    private void trackPartialPacket() {
+        InboundMemory memory = loop.inboundMemory();
+        if (reader.isHolding()) {
+            memoryTicket = memoryTicket == 0 ? memory.register(this) : memoryTicket;
+            memory.evictIfOverLimit();
+        } else if (memoryTicket != 0) {
+            memory.unregister(memoryTicket);
+            memoryTicket = 0;
         }
     }
 
     @Override
-    public void giveUp() {
-        loop.executor().execute(this::dropHeld);
+    public void evict() {
+        loop.executor().execute(this::dropPartialPacket);
     }
 
     /** While memory is short, a packet that takes too long to come ends its connection. */
-    private void dropHeld() {
-        if (inbound.isHolding() && !closing) {
+    private void dropPartialPacket() {
+        if (reader.isHolding() && !closing) {
             refuse(
                     new MqttException(
                             ReasonCode.QUOTA_EXCEEDED,
                             "the rest of a packet took too long while memory is short"));
             closing = true;
-            inbound.release();
+            reader.release();
         }
-        noteHeld();
-        loop.heldBytes().relieved();
+        trackPartialPacket();
+        loop.inboundMemory().evictionDone();
     }
 
     private void refuse(MqttException bad) {
-        Client known = client;
-        if (known != null) {
-            known.failed(bad);
+        Client current = client;
+        if (current != null) {
+            current.failed(bad);
         }
     }
 
     void receivePuback(int packetId) {
         packetsRead++;
-        Client known = client;
-        if (known != null) {
-            known.receivePuback(packetId);
+        Client current = client;
+        if (current != null) {
+            current.receivePuback(packetId);
         }
     }
 
     void receive(Packet packet) {
         packetsRead++;
-        Client known = client;
-        if (known != null && !(packet instanceof Connect connect && isPreparing(connect))) {
-            known.receive(packet);
+        Client current = client;
+        if (current != null && !(packet instanceof Connect connect && startsPrecheck(connect))) {
+            current.receive(packet);
         }
     }
 
-    private boolean isPreparing(Connect connect) {
-        if (prepared) {
+    private boolean startsPrecheck(Connect connect) {
+        if (precheckStarted) {
             return false;
         }
-        prepared = true;
+        precheckStarted = true;
         boolean begun =
-                loop.preparation()
+                loop.precheck()
                         .begin(
                                 connect,
                                 channel::isActive,
-                                () -> loop.executor().execute(this::endPreparation));
+                                () -> loop.executor().execute(this::endPrecheck));
         if (begun) {
-            preparing = true;
-            pause(PREPARING);
+            prechecking = true;
+            pause(PRECHECKING);
         }
         return begun;
     }
 
     /** The core gets the CONNECT now, from the bytes that waited. */
-    private void endPreparation() {
-        preparing = false;
-        pauses &= ~PREPARING;
+    private void endPrecheck() {
+        prechecking = false;
+        pauses &= ~PRECHECKING;
         if (!closing) {
-            inbound.rewind(loop.topics());
+            reader.rewind(loop.topics());
             proceed();
         }
     }
@@ -232,7 +234,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
 
     /** Whether the CONNECT is needed once more. */
     boolean repeatsConnect() {
-        return (pauses & (MOVING | PREPARING)) != 0;
+        return (pauses & (MOVING | PRECHECKING)) != 0;
     }
 
     /** Whether the connection is on its way out: further input is dropped. */
@@ -246,7 +248,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     }
 
     boolean isBridge() {
-        return inbound.isBridge();
+        return reader.isBridge();
     }
 
     boolean hasInputEnded() {
@@ -293,11 +295,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
      */
     private void endOfInput() {
         inputEnded = true;
-        if (preparing && !inbound.hasBytesAfterConnect()) {
+        if (prechecking && !reader.hasBytesAfterConnect()) {
             var _ =
                     loop.executor()
                             .schedule(
-                                    this::abandonPreparation,
+                                    this::abandonPrecheck,
                                     HALF_CLOSED_GRACE_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
@@ -307,9 +309,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     }
 
     /** A client that gave up looks half-closed; closing it spares the queued password hash. */
-    private void abandonPreparation() {
-        if (preparing) {
-            broken();
+    private void abandonPrecheck() {
+        if (prechecking) {
+            closeBroken();
         }
     }
 
@@ -351,17 +353,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        connection.checkRoom();
+        connection.checkWritability();
     }
 
     /** There is room again in the outbound buffer. */
     void writable() {
-        Client known = client;
-        if (known == null || closing) {
+        Client current = client;
+        if (current == null || closing) {
             return;
         }
         try {
-            known.writable();
+            current.writable();
         } catch (Throwable failure) { // the edge of the loop
             abort("resuming deliveries", failure);
         }
@@ -370,16 +372,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         closing = true;
-        inbound.close();
-        noteHeld();
+        reader.close();
+        trackPartialPacket();
         outbound.release();
-        Client known = client;
+        Client current = client;
         client = null;
-        if (known != null) {
+        if (current != null) {
             try {
-                known.closed();
+                current.closed();
             } catch (Throwable failure) { // the edge of the loop
-                loop.failures().contain("ending a connection", failure);
+                loop.failures().record("ending a connection", failure);
             }
         }
     }
@@ -392,62 +394,62 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements He
                         || cause instanceof UncheckedIOException // reset while changing loops
                         || cause instanceof DecoderException;
         if (!common) {
-            loop.failures().contain("a connection's pipeline", cause);
+            loop.failures().record("a connection's pipeline", cause);
         }
-        broken();
+        closeBroken();
     }
 
     /** The connection cannot be used any more. */
-    void broken() {
+    void closeBroken() {
         closing = true;
         connection.closeNow();
     }
 
     /** Gives up a connection that a programming error left in an unknown state. */
     void abort(String doing, Throwable failure) {
-        loop.failures().contain(doing, failure);
-        broken();
+        loop.failures().record(doing, failure);
+        closeBroken();
     }
 
     /**
      * Leaves this loop for the one that owns the session. The bytes behind CONNECT, and CONNECT
-     * itself for the sake of the decoder, wait in {@link Inbound} meanwhile.
+     * itself for the sake of the decoder, wait in {@link PacketReader} meanwhile.
      */
     void moveTo(ShardLoop target, Connect connect) {
         if (!decoding) {
             throw new IllegalStateException("a connection moves only while it receives CONNECT");
         }
-        ShardLoop left = loop;
-        left.counters().moves.increment();
+        ShardLoop source = loop;
+        source.counters().moves.increment();
         pauses |= MOVING;
         client = null;
         channel.config().setAutoRead(false);
         channel.deregister()
                 .addListener(
-                        gone ->
+                        deregistered ->
                                 target.executor()
                                         .register(channel)
                                         .addListener(
-                                                there -> {
-                                                    if (there.isSuccess()) {
-                                                        arrive(target, connect);
+                                                registered -> {
+                                                    if (registered.isSuccess()) {
+                                                        completeMove(target, connect);
                                                     } else {
-                                                        left.executor().execute(inbound::release);
+                                                        source.executor().execute(reader::release);
                                                     }
                                                 }));
     }
 
-    private void arrive(ShardLoop target, Connect connect) {
+    private void completeMove(ShardLoop target, Connect connect) {
         loop = target;
         pauses &= ~MOVING;
         if (!channel.isActive()) {
-            inbound.release();
+            reader.release();
             return;
         }
         decoding = true;
         try {
             client = target.shard().accept(connection);
-            inbound.startAgain(target.topics(), connect, this);
+            reader.replayConnect(target.topics(), connect, this);
         } catch (MqttException | RuntimeException failure) { // the edge of the loop
             abort("moving a connection", failure);
         } finally {

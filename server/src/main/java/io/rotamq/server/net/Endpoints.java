@@ -23,7 +23,7 @@ public final class Endpoints {
     private final EventLoops loops;
     private final TransportLimits limits;
     private final @Nullable TlsContexts tls;
-    private final Admission admission;
+    private final ConnectionLimiter limiter;
     private final List<Channel> listening = new ArrayList<>();
     private final List<BoundEndpoint> bound = new ArrayList<>();
 
@@ -31,8 +31,8 @@ public final class Endpoints {
         this.loops = loops;
         this.limits = limits;
         this.tls = tls;
-        this.admission =
-                new Admission(
+        this.limiter =
+                new ConnectionLimiter(
                         limits.maxConnections(), loops.counters(), loops.loop(0).shard().meter());
     }
 
@@ -90,7 +90,7 @@ public final class Endpoints {
                                         : loops.sockets().dualStack())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
-                        .handler(admission)
+                        .handler(limiter)
                         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
@@ -112,7 +112,7 @@ public final class Endpoints {
 
     /** Connections that are open now, before CONNECT or after. */
     public int open() {
-        return admission.open();
+        return limiter.open();
     }
 
     /** Looks at once whether the certificate files have changed. */
@@ -145,6 +145,6 @@ public final class Endpoints {
 
     /** Waits until all connections are closed; false: some are still open. */
     public boolean awaitClosed(Duration limit) {
-        return admission.awaitNone(limit);
+        return limiter.awaitAllClosed(limit);
     }
 }

@@ -30,19 +30,19 @@ public final class EventLoops implements Waker {
     private final Transport transport;
     private final IoEventLoopGroup group;
     private final TransportCounters counters = new TransportCounters();
-    private final Failures failures = new Failures(counters);
-    private final HeldBytes heldBytes = HeldBytes.ofThisProcess();
-    private final WaitingBytes waitingBytes = WaitingBytes.ofThisProcess();
+    private final FailureLog failures = new FailureLog(counters);
+    private final InboundMemory inboundMemory = InboundMemory.ofThisProcess();
+    private final OutboundMemory outboundMemory = OutboundMemory.ofThisProcess();
 
     /** Written once by {@link #start}, before any connection exists. */
     private List<ShardLoop> loops = List.of();
 
     private Map<EventExecutor, ShardLoop> byExecutor = Map.of();
 
-    private Preparation preparation = Preparation.NONE;
+    private ConnectPrecheck precheck = ConnectPrecheck.NONE;
 
     /** Whether a drained mailbox should be told; written by all loops. */
-    private volatile boolean waitingReaders;
+    private volatile boolean pausedReaders;
 
     private EventLoops(int count, Transport transport) {
         this.transport = transport;
@@ -64,12 +64,12 @@ public final class EventLoops implements Waker {
 
     /** The same without anything to find out before CONNECT. */
     public void start(Node node) {
-        start(node, Preparation.NONE);
+        start(node, ConnectPrecheck.NONE);
     }
 
     /** Gives each loop its shard and starts the timers; before anything listens. */
-    public void start(Node node, Preparation before) {
-        preparation = before;
+    public void start(Node node, ConnectPrecheck connectPrecheck) {
+        precheck = connectPrecheck;
         List<ShardLoop> made = new ArrayList<>();
         Map<EventExecutor, ShardLoop> index = new HashMap<>();
         for (EventExecutor executor : group) {
@@ -103,7 +103,7 @@ public final class EventLoops implements Waker {
     boolean isCongestedBesides(ShardLoop reader) {
         for (int i = 0; i < loops.size(); i++) {
             ShardLoop loop = loops.get(i);
-            if (loop != reader && loop.isBehind()) {
+            if (loop != reader && loop.isMailboxFull()) {
                 return true;
             }
         }
@@ -111,17 +111,17 @@ public final class EventLoops implements Waker {
     }
 
     /** Somebody stopped reading until the others' mailboxes are drained. */
-    void readersWait() {
-        waitingReaders = true;
+    void notePausedReaders() {
+        pausedReaders = true;
     }
 
-    boolean haveWaitingReaders() {
-        return waitingReaders;
+    boolean hasPausedReaders() {
+        return pausedReaders;
     }
 
     /** A mailbox was drained: each loop looks whether its readers may go on. */
     void resumeReaders() {
-        waitingReaders = false; // whoever has to wait on says so again; the tick catches a race
+        pausedReaders = false; // whoever has to wait on says so again; the tick catches a race
         for (ShardLoop loop : loops) {
             loop.executor().execute(loop::resumeReaders);
         }
@@ -137,20 +137,20 @@ public final class EventLoops implements Waker {
         return counters;
     }
 
-    Preparation preparation() {
-        return preparation;
+    ConnectPrecheck precheck() {
+        return precheck;
     }
 
-    Failures failures() {
+    FailureLog failures() {
         return failures;
     }
 
-    HeldBytes heldBytes() {
-        return heldBytes;
+    InboundMemory inboundMemory() {
+        return inboundMemory;
     }
 
-    WaitingBytes waitingBytes() {
-        return waitingBytes;
+    OutboundMemory outboundMemory() {
+        return outboundMemory;
     }
 
     Transport sockets() {
@@ -179,7 +179,7 @@ public final class EventLoops implements Waker {
         long millis = limit.toMillis();
         for (ShardLoop loop : loops) {
             if (!loop.executor().isShuttingDown()) {
-                loop.executor().execute(loop::end);
+                loop.executor().execute(loop::releaseBuffers);
             }
         }
         long quiet = counters.accepted() > counters.closed() ? QUIET_MILLIS : 0;

@@ -26,18 +26,18 @@ final class MqttConnection implements Connection {
      * KiB both cost the same, at 64 KiB sharing costs a sixth less; and a thousand slow receivers
      * hold one copy of it instead of a thousand.
      */
-    private static final int SHARED = 16 * 1024;
+    private static final int SHARED_PAYLOAD_BYTES = 16 * 1024;
 
     private final ConnectionHandler handler;
     private final Channel channel;
     private final String listener;
     private final TransportLimits limits;
-    private final Outbound outbound;
+    private final OutboundBuffer outbound;
     private @Nullable PacketEncoder encoder;
 
     private long closesAt;
 
-    /** What of the waiting bytes is counted in {@link WaitingBytes}. */
+    /** What of the waiting bytes is counted in {@link OutboundMemory}. */
     private long counted;
 
     /** Whether the loop looks after this connection now and then. */
@@ -54,7 +54,7 @@ final class MqttConnection implements Connection {
     MqttConnection(
             ConnectionHandler handler,
             Channel channel,
-            Outbound outbound,
+            OutboundBuffer outbound,
             String listener,
             TransportLimits limits) {
         this.handler = handler;
@@ -76,11 +76,11 @@ final class MqttConnection implements Connection {
     }
 
     private PacketEncoder encoder() {
-        PacketEncoder known = encoder;
-        if (known == null) {
+        PacketEncoder current = encoder;
+        if (current == null) {
             throw new IllegalStateException("the peer's version is not known");
         }
-        return known;
+        return current;
     }
 
     @Override
@@ -91,7 +91,7 @@ final class MqttConnection implements Connection {
         ByteBuf out = null;
         int start = 0;
         try {
-            out = room(0);
+            out = bufferFor(0);
             start = out.writerIndex();
             if (!encoder().encode(packet, out)) {
                 handler.unsendable(packet);
@@ -107,7 +107,7 @@ final class MqttConnection implements Connection {
             return;
         }
         try {
-            encoder().puback(packetId, room(0));
+            encoder().puback(packetId, bufferFor(0));
         } catch (RuntimeException | OutOfMemoryError failure) {
             handler.abort("encoding a PUBACK", failure);
         }
@@ -134,7 +134,7 @@ final class MqttConnection implements Connection {
         ByteBuf out = null;
         int start = 0;
         try {
-            out = room(payload.length);
+            out = bufferFor(payload.length);
             start = out.writerIndex();
             encoder()
                     .publishHead(
@@ -146,7 +146,7 @@ final class MqttConnection implements Connection {
                             retain,
                             messageExpiry,
                             subscriptionIds);
-            if (payload.length < SHARED || outbound.fitsScratch(payload.length)) {
+            if (payload.length < SHARED_PAYLOAD_BYTES || outbound.fitsScratch(payload.length)) {
                 out.writeBytes(payload);
             } else {
                 ByteBuf shared = handler.loop().shared(payload);
@@ -166,13 +166,13 @@ final class MqttConnection implements Connection {
         handler.abort(doing, failure);
     }
 
-    private ByteBuf room(int payload) {
+    private ByteBuf bufferFor(int payload) {
         ShardLoop loop = handler.loop();
         if (!dirty) {
             dirty = true;
             loop.flushLater(this);
         }
-        return outbound.room(loop, payload);
+        return outbound.bufferFor(loop, payload);
     }
 
     /** Called by the loop at the end of a turn in which something was encoded. */
@@ -184,38 +184,38 @@ final class MqttConnection implements Connection {
         try {
             outbound.flush(handler.loop());
         } catch (IOException broken) {
-            handler.broken();
+            handler.closeBroken();
             return;
         } catch (RuntimeException | OutOfMemoryError failure) {
             // Copying an unsent remainder allocates; the loop must go on flushing the others.
             handler.abort("flushing a connection", failure);
             return;
         }
-        if (outbound.pending() > limits.deafMark() + (burst == null ? 0 : burst.granted())) {
+        if (outbound.pending() > limits.readPauseMark() + (burst == null ? 0 : burst.granted())) {
             full = true;
-            handler.pause(ConnectionHandler.DEAF);
+            handler.pause(ConnectionHandler.SLOW_READER);
         }
         if (recount() > 0 && !watched) {
             watched = true;
             handler.loop().watch(this);
         }
-        checkRoom();
+        checkWritability();
     }
 
     /** Looks how much waits for the peer, for the count of all. */
     private long recount() {
         long now = outbound.pending(); // none when the channel is gone
         if (now != counted) {
-            handler.loop().waitingBytes().change(now - counted);
+            handler.loop().outboundMemory().add(now - counted);
             counted = now;
         }
         return now;
     }
 
     /** By the loop, now and then as long as bytes wait; false when none do. */
-    boolean stillWaits() {
+    boolean pollBacklog() {
         watched = recount() > 0;
-        checkRoom();
+        checkWritability();
         return watched;
     }
 
@@ -230,7 +230,7 @@ final class MqttConnection implements Connection {
 
     @Override
     public boolean absorbsBurst() {
-        if (handler.isClosing() || !handler.loop().waitingBytes().hasRoomForBursts()) {
+        if (handler.isClosing() || !handler.loop().outboundMemory().hasRoomForBursts()) {
             return false;
         }
         long now = System.nanoTime();
@@ -242,15 +242,15 @@ final class MqttConnection implements Connection {
     }
 
     private int bound(int configured) {
-        return handler.loop().waitingBytes().bound(configured);
+        return handler.loop().outboundMemory().bound(configured);
     }
 
     /** Tells the core, once, when the peer has read enough of what was too much. */
-    void checkRoom() {
+    void checkWritability() {
         if (full && !handler.isClosing() && outbound.pending() <= bound(limits.lowWaterMark())) {
             full = false;
             burst = null;
-            handler.resume(ConnectionHandler.DEAF);
+            handler.resume(ConnectionHandler.SLOW_READER);
             handler.writable();
         }
     }
@@ -303,7 +303,7 @@ final class MqttConnection implements Connection {
 
     @Override
     public void moveTo(int shard, Connect connect) {
-        handler.moveTo(handler.loop().neighbour(shard), connect);
+        handler.moveTo(handler.loop().loopOf(shard), connect);
     }
 
     @Override

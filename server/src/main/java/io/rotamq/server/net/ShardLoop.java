@@ -31,7 +31,7 @@ final class ShardLoop {
     private final SingleThreadEventLoop executor;
     private final EventLoops loops;
     private final Shard shard;
-    private final Failures failures;
+    private final FailureLog failures;
     private final TransportCounters counters;
     private final TopicNames topics = new TopicNames();
 
@@ -50,7 +50,7 @@ final class ShardLoop {
     private final ByteBuf[] spares = new ByteBuf[SPARES];
     private int spareCount;
     private final ScratchBuffers scratch = new ScratchBuffers();
-    private boolean ending;
+    private boolean stopping;
     private byte @Nullable [] sharedPayload;
     private ByteBuf sharedCopy = Unpooled.EMPTY_BUFFER;
 
@@ -58,7 +58,7 @@ final class ShardLoop {
     private final ArrayDeque<MqttConnection> closing = new ArrayDeque<>();
 
     /** Connections whose peers have not read all that they were sent. */
-    private final List<MqttConnection> waiting = new ArrayList<>();
+    private final List<MqttConnection> backlogged = new ArrayList<>();
 
     /** Connections not read because another shard's mailbox is full. */
     private final List<ConnectionHandler> congested = new ArrayList<>();
@@ -77,7 +77,7 @@ final class ShardLoop {
     }
 
     /** The loop of another shard. */
-    ShardLoop neighbour(int shard) {
+    ShardLoop loopOf(int shard) {
         return loops.loop(shard);
     }
 
@@ -89,11 +89,11 @@ final class ShardLoop {
         return topics;
     }
 
-    Preparation preparation() {
-        return loops.preparation();
+    ConnectPrecheck precheck() {
+        return loops.precheck();
     }
 
-    Failures failures() {
+    FailureLog failures() {
         return failures;
     }
 
@@ -101,17 +101,17 @@ final class ShardLoop {
         return counters;
     }
 
-    HeldBytes heldBytes() {
-        return loops.heldBytes();
+    InboundMemory inboundMemory() {
+        return loops.inboundMemory();
     }
 
-    WaitingBytes waitingBytes() {
-        return loops.waitingBytes();
+    OutboundMemory outboundMemory() {
+        return loops.outboundMemory();
     }
 
     /** The peer did not take all: to be looked at until it has. */
     void watch(MqttConnection connection) {
-        waiting.add(connection);
+        backlogged.add(connection);
     }
 
     /**
@@ -143,11 +143,11 @@ final class ShardLoop {
         try {
             shard.run();
         } catch (Throwable failure) { // the edge of the loop
-            failures.contain("draining the mailbox of shard " + index, failure);
+            failures.record("draining the mailbox of shard " + index, failure);
         } finally {
             shard.endBatch();
         }
-        if (loops.haveWaitingReaders() && !isBehind()) {
+        if (loops.hasPausedReaders() && !isMailboxFull()) {
             loops.resumeReaders();
         }
     }
@@ -156,11 +156,11 @@ final class ShardLoop {
         try {
             shard.tick();
         } catch (Throwable failure) { // the edge of the loop
-            failures.contain("timers of shard " + index, failure);
+            failures.record("timers of shard " + index, failure);
         }
         resumeReaders();
         scratch.releaseIfIdle();
-        waiting.removeIf(connection -> !connection.stillWaits());
+        backlogged.removeIf(connection -> !connection.pollBacklog());
         long now = System.nanoTime();
         for (MqttConnection c; (c = closing.peek()) != null && c.closesAt() - now <= 0; ) {
             closing.remove();
@@ -180,12 +180,12 @@ final class ShardLoop {
 
     /** Null if a spare buffer is large enough, or the loop is ending. */
     @Nullable ScratchBuffers scratchFor(int size) {
-        return size > SPARE_SIZE && !ending ? scratch : null;
+        return size > SPARE_SIZE && !stopping ? scratch : null;
     }
 
     /** Takes back a buffer whose content was written. */
     void recycle(ByteBuf buffer) {
-        if (!ending && spareCount < spares.length && buffer.capacity() <= 2 * SPARE_SIZE) {
+        if (!stopping && spareCount < spares.length && buffer.capacity() <= 2 * SPARE_SIZE) {
             spares[spareCount++] = buffer.clear();
         } else {
             buffer.release();
@@ -193,8 +193,8 @@ final class ShardLoop {
     }
 
     /** Gives back what is kept for later: there is none. */
-    void end() {
-        ending = true;
+    void releaseBuffers() {
+        stopping = true;
         scratch.release();
         while (spareCount > 0) {
             spares[--spareCount].release();
@@ -205,7 +205,7 @@ final class ShardLoop {
     @SuppressWarnings("ReferenceEquality") // the same message, or none that is worth comparing
     ByteBuf shared(byte[] payload) {
         if (payload != sharedPayload) {
-            forgetShared(); // first: there may be no memory for another
+            releaseShared(); // first: there may be no memory for another
             sharedCopy =
                     PooledByteBufAllocator.DEFAULT.directBuffer(payload.length).writeBytes(payload);
             sharedPayload = payload;
@@ -213,7 +213,7 @@ final class ShardLoop {
         return sharedCopy.retainedDuplicate();
     }
 
-    private void forgetShared() {
+    private void releaseShared() {
         if (sharedPayload != null) {
             sharedPayload = null;
             sharedCopy.release();
@@ -236,7 +236,7 @@ final class ShardLoop {
     }
 
     private void flush() {
-        forgetShared();
+        releaseShared();
         List<MqttConnection> batch = dirty;
         dirty = flushing;
         flushing = batch;
@@ -270,14 +270,14 @@ final class ShardLoop {
     }
 
     /** Whether this shard has more to do than its mailbox should hold; any thread. */
-    boolean isBehind() {
+    boolean isMailboxFull() {
         return shard.isCongested();
     }
 
     /** The connection stopped reading until {@link #isCongested()} is over. */
     void resumeWhenDrained(ConnectionHandler connection) {
         congested.add(connection);
-        loops.readersWait();
+        loops.notePausedReaders();
     }
 
     void resumeReaders() {
@@ -285,7 +285,7 @@ final class ShardLoop {
             return;
         }
         if (isCongested()) {
-            loops.readersWait();
+            loops.notePausedReaders();
             return;
         }
         for (ConnectionHandler connection : congested) {

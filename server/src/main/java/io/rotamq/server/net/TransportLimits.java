@@ -21,7 +21,7 @@ public record TransportLimits(
     }
 
     /** Where a peer that does not read is no longer read from. */
-    long deafMark() {
+    long readPauseMark() {
         return 2L * outboundBuffer;
     }
 }

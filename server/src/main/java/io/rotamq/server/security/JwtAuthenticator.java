@@ -6,25 +6,25 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.net.Preparation;
+import io.rotamq.server.net.ConnectPrecheck;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts clients with a valid token, and leaves those without one to the password login. */
-final class JwtAuthenticator implements Authenticator, Preparation {
+final class JwtAuthenticator implements Authenticator, ConnectPrecheck {
     private static final Result NO_TOKEN =
             new Result.Refused(ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the password is not a JWT");
 
     private final JwtLogin login;
     private final Authenticator passwords;
-    private final @Nullable Preparation passwordChecks;
+    private final @Nullable ConnectPrecheck passwordChecks;
     private final LoginThreads threads = new LoginThreads("rotamq-tokens-");
 
     /**
      * Without {@code passwordChecks} there is no users file, and only a token proves a user name.
      */
     JwtAuthenticator(
-            JwtLogin login, Authenticator passwords, @Nullable Preparation passwordChecks) {
+            JwtLogin login, Authenticator passwords, @Nullable ConnectPrecheck passwordChecks) {
         this.login = login;
         this.passwords = passwords;
         this.passwordChecks = passwordChecks;

@@ -1,11 +1,11 @@
 package io.rotamq.server.security;
 
 import io.rotamq.mqtt.Connect;
-import io.rotamq.server.net.Preparation;
+import io.rotamq.server.net.ConnectPrecheck;
 import java.util.function.BooleanSupplier;
 
 /** Verifies passwords off the event loops. */
-final class PasswordChecks implements Preparation {
+final class PasswordChecks implements ConnectPrecheck {
     private final Users users;
     private final LoginThreads threads = new LoginThreads("rotamq-passwords-");
 

@@ -65,7 +65,7 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
                 this,
                 this,
                 (connect, wanted, then) ->
-                        current.security().preparation().begin(connect, wanted, then));
+                        current.security().precheck().begin(connect, wanted, then));
     }
 
     /** Starts polling the files. The listener runs whenever access may have been revoked. */

@@ -3,7 +3,7 @@ package io.rotamq.server.security;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.server.config.settings.SecuritySettings;
-import io.rotamq.server.net.Preparation;
+import io.rotamq.server.net.ConnectPrecheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the configuration says about who may do what, in the form that the broker asks for.
  *
- * @param preparation to be run before the authenticator is asked
+ * @param precheck to be run before the authenticator is asked
  */
 public record Security(
-        Authenticator authenticator, Authorizer authorizer, Preparation preparation) {
+        Authenticator authenticator, Authorizer authorizer, ConnectPrecheck precheck) {
 
     /**
      * Reads the users and JWT keys, if there are any.
@@ -46,9 +46,9 @@ public record Security(
                 new PasswordAuthenticator(
                         users, settings.acceptsAnonymous(), settings.certificateLogin());
         Authorizer rules = AccessRules.of(settings.acl());
-        Preparation checks = users == null ? null : new PasswordChecks(users);
+        ConnectPrecheck checks = users == null ? null : new PasswordChecks(users);
         if (jwt == null) {
-            return new Security(passwords, rules, checks == null ? Preparation.NONE : checks);
+            return new Security(passwords, rules, checks == null ? ConnectPrecheck.NONE : checks);
         }
         JwtAuthenticator tokens = new JwtAuthenticator(jwt, passwords, checks);
         return new Security(tokens, rules, tokens);

@@ -47,9 +47,9 @@ class SlowReaderTest {
     void keepsLittleForEachReaderWhileVeryManyDoNotReadAndDeliversAgainAfterwards()
             throws Exception {
         try (Rig rig = Rig.start()) {
-            WaitingBytes all = rig.loops.waitingBytes();
+            OutboundMemory all = rig.loops.outboundMemory();
             long others = Long.MAX_VALUE / 2;
-            all.change(others);
+            all.add(others);
             String topic = Fresh.topic();
             RawClient deaf = smallSocket(rig);
             deaf.connect(ConnectPacket.v5(Fresh.id()));
@@ -61,7 +61,7 @@ class SlowReaderTest {
             }
             assertThat(all.used() - others).isLessThan(Rig.OUTBOUND_BUFFER / 2);
             // The others have read, and so does this one: all that waits for it is gone.
-            all.change(-others);
+            all.add(-others);
             while (all.used() > 0) {
                 deaf.poll(Duration.ofMillis(100));
             }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the pipeline's work, about a tenth of a delivery's cost. Everything else goes through the
  * channel, which knows how to wait for the peer.
  */
-final class Outbound {
+final class OutboundBuffer {
     /** A longer queue is a chain of buffers of this size, so that none has to grow by copying. */
     private static final int CHUNK = 64 * 1024;
 
@@ -28,7 +28,7 @@ final class Outbound {
     private @Nullable ByteBuf buffer;
 
     /** Where the buffer is borrowed from; null if it is an ordinary one. */
-    private @Nullable ScratchBuffers lender;
+    private @Nullable ScratchBuffers scratchPool;
 
     /** Size of the next buffer: what recent turns needed. */
     private int expected;
@@ -37,26 +37,31 @@ final class Outbound {
     private boolean unflushed;
 
     /**
-     * @param bare whether bytes need no treatment between here and the socket
+     * @param plainTcp whether bytes need no treatment between here and the socket
      */
-    Outbound(Channel channel, boolean bare) {
+    OutboundBuffer(Channel channel, boolean plainTcp) {
         this.channel = channel;
         this.socket =
-                bare && channel instanceof UnixChannel unix && unix.fd() instanceof Socket direct
+                plainTcp
+                                && channel instanceof UnixChannel unix
+                                && unix.fd() instanceof Socket direct
                         ? direct
                         : null;
     }
 
     /** Where to encode the next packet, whose payload has this many bytes. */
-    ByteBuf room(ShardLoop loop, int payload) {
+    ByteBuf bufferFor(ShardLoop loop, int payload) {
         ByteBuf out = buffer;
         if (out == null) {
             ScratchBuffers scratch = loop.scratchFor(Math.max(expected, payload));
-            out = scratch != null && socket != null && waiting() == 0 ? scratch.borrow() : null;
-            lender = out == null ? null : scratch;
+            out =
+                    scratch != null && socket != null && queuedInChannel() == 0
+                            ? scratch.borrow()
+                            : null;
+            scratchPool = out == null ? null : scratch;
             out = out == null ? loop.buffer(expected) : out;
             buffer = out;
-        } else if (lender == null
+        } else if (scratchPool == null
                 ? out.readableBytes() >= CHUNK
                 : out.writableBytes() < CHUNK / 2) {
             buffer = null;
@@ -69,7 +74,7 @@ final class Outbound {
 
     /** Whether a payload is best copied, because the buffer is borrowed and has room for it. */
     boolean fitsScratch(int payload) {
-        return lender != null
+        return scratchPool != null
                 && buffer != null
                 && payload <= Math.min(CHUNK / 2, buffer.writableBytes());
     }
@@ -104,7 +109,10 @@ final class Outbound {
         ByteBuf out = detach(loop);
         unflushed = false;
         Socket direct = socket;
-        if (direct == null || !out.hasMemoryAddress() || !channel.isActive() || waiting() > 0) {
+        if (direct == null
+                || !out.hasMemoryAddress()
+                || !channel.isActive()
+                || queuedInChannel() > 0) {
             channel.writeAndFlush(owned(out), channel.voidPromise());
             return;
         }
@@ -117,7 +125,7 @@ final class Outbound {
         }
         if (sent < out.readableBytes()) {
             channel.writeAndFlush(owned(out.skipBytes(Math.max(0, sent))), channel.voidPromise());
-        } else if (lender != null) {
+        } else if (scratchPool != null) {
             free(out);
         } else {
             loop.recycle(out);
@@ -131,7 +139,7 @@ final class Outbound {
 
     /** The same bytes in a buffer that may wait in the channel. */
     private ByteBuf owned(ByteBuf out) {
-        if (lender == null) {
+        if (scratchPool == null) {
             return out;
         }
         try {
@@ -142,11 +150,11 @@ final class Outbound {
     }
 
     private void free(ByteBuf out) {
-        if (lender == null) {
+        if (scratchPool == null) {
             out.release();
         } else {
-            lender.giveBack(out);
-            lender = null;
+            scratchPool.giveBack(out);
+            scratchPool = null;
         }
     }
 
@@ -160,7 +168,7 @@ final class Outbound {
         loop.counters().bytesSent.add(size);
         // Grows at once, shrinks by steps: a small turn between large ones costs no growing. But
         // what has to wait for the peer shall not wait in buffers that are mostly empty.
-        int before = waiting() > 0 ? 0 : expected - (expected >> 3);
+        int before = queuedInChannel() > 0 ? 0 : expected - (expected >> 3);
         expected = Math.min(Math.max(size + (size >> 2), before), CHUNK);
         return out;
     }
@@ -172,10 +180,10 @@ final class Outbound {
     /** Bytes that were not yet given to the system. */
     long pending() {
         ByteBuf out = buffer;
-        return (out == null ? 0 : out.readableBytes()) + waiting();
+        return (out == null ? 0 : out.readableBytes()) + queuedInChannel();
     }
 
-    private long waiting() {
+    private long queuedInChannel() {
         ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();
         return queue == null ? 0 : queue.totalPendingWriteBytes();
     }

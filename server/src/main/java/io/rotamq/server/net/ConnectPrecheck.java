@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
  * The core sees the CONNECT afterwards.
  */
 @FunctionalInterface
-public interface Preparation {
+public interface ConnectPrecheck {
     /** Nothing takes long. */
-    Preparation NONE = (connect, wanted, then) -> false;
+    ConnectPrecheck NONE = (connect, wanted, then) -> false;
 
     /**
      * Called on the connection's loop; must not block.

@@ -8,29 +8,29 @@ import java.util.concurrent.atomic.AtomicLong;
  * bound; when very many peers do not read, those bounds together are more than there is, and each
  * gets only a little. Touched only when a socket did not take all that it was given.
  */
-final class WaitingBytes {
+final class OutboundMemory {
     /** What one connection may have waiting while memory is short. */
-    private static final int SHARE = 16 * 1024;
+    private static final int REDUCED_BOUND = 16 * 1024;
 
-    private final long plenty;
+    private final long softLimit;
     private final AtomicLong used = new AtomicLong();
 
-    WaitingBytes(long plenty) {
-        this.plenty = plenty;
+    OutboundMemory(long softLimit) {
+        this.softLimit = softLimit;
     }
 
     /** A quarter of what there is for buffers outside of the heap. */
-    static WaitingBytes ofThisProcess() {
-        return new WaitingBytes(PlatformDependent.maxDirectMemory() / 4);
+    static OutboundMemory ofThisProcess() {
+        return new OutboundMemory(PlatformDependent.maxDirectMemory() / 4);
     }
 
-    void change(long difference) {
+    void add(long difference) {
         used.addAndGet(difference);
     }
 
     /** What is left of a connection's bound. */
     int bound(int configured) {
-        return used.get() <= plenty ? configured : Math.min(configured, SHARE);
+        return used.get() <= softLimit ? configured : Math.min(configured, REDUCED_BOUND);
     }
 
     long used() {
@@ -39,6 +39,6 @@ final class WaitingBytes {
 
     /** Bursts take at most half, so that they never shrink the bounds of other connections. */
     boolean hasRoomForBursts() {
-        return used.get() <= plenty / 2;
+        return used.get() <= softLimit / 2;
     }
 }

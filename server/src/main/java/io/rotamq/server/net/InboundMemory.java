@@ -12,71 +12,71 @@ import java.util.concurrent.atomic.AtomicLong;
  * beyond the limit those go that have held theirs for the longest time, whoever it is that needs
  * the room. Small pieces do not count, so that what is shared is rarely touched.
  */
-final class HeldBytes {
+final class InboundMemory {
     /** Pieces up to this size are free. */
-    private static final int FREE = 16 * 1024;
+    private static final int UNCOUNTED_BYTES = 16 * 1024;
 
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong tickets = new AtomicLong();
 
     /** Whether a holder is about to give up: nobody else has to before it has. */
-    private final AtomicBoolean relieving = new AtomicBoolean();
+    private final AtomicBoolean evicting = new AtomicBoolean();
 
-    private final ConcurrentSkipListMap<Long, Holder> holders = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, Evictable> holders = new ConcurrentSkipListMap<>();
 
-    HeldBytes(long limit) {
+    InboundMemory(long limit) {
         this.limit = limit;
     }
 
     /** Whoever holds a cut packet. */
-    interface Holder {
+    interface Evictable {
         /** Lets go of it soon, and of its connection; any thread. */
-        void giveUp();
+        void evict();
     }
 
     /** Half of what there is for buffers outside of the heap. */
-    static HeldBytes ofThisProcess() {
-        return new HeldBytes(PlatformDependent.maxDirectMemory() / 2);
+    static InboundMemory ofThisProcess() {
+        return new InboundMemory(PlatformDependent.maxDirectMemory() / 2);
     }
 
     /** What a buffer of this capacity counts. */
     static int charge(int capacity) {
-        return capacity <= FREE ? 0 : capacity;
+        return capacity <= UNCOUNTED_BYTES ? 0 : capacity;
     }
 
     /** One buffer grew or shrank. */
-    void change(long difference) {
+    void add(long difference) {
         used.addAndGet(difference);
     }
 
     /** A holder begins to hold; its ticket says since when. */
-    long enter(Holder holder) {
+    long register(Evictable holder) {
         long ticket = tickets.incrementAndGet();
         holders.put(ticket, holder);
         return ticket;
     }
 
-    void leave(long ticket) {
+    void unregister(long ticket) {
         holders.remove(ticket);
     }
 
     /** If all that is held is too much, makes one holder give up, the one that began first. */
-    void relieve() {
-        if (used.get() > limit && relieving.compareAndSet(false, true)) {
-            Map.Entry<Long, Holder> oldest = holders.pollFirstEntry();
+    void evictIfOverLimit() {
+        if (used.get() > limit && evicting.compareAndSet(false, true)) {
+            Map.Entry<Long, Evictable> oldest = holders.pollFirstEntry();
             if (oldest == null) {
-                relieving.set(false);
+                evicting.set(false);
             } else {
-                oldest.getValue().giveUp();
+                oldest.getValue().evict();
             }
         }
     }
 
     /** A holder has given up, and its bytes do not count any more. */
-    void relieved() {
-        relieving.set(false);
-        relieve();
+    void evictionDone() {
+        evicting.set(false);
+        evictIfOverLimit();
     }
 
     long used() {

@@ -19,50 +19,50 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the connection's loop.
  */
-final class Inbound {
-    private static final int LONGEST_HEADER = 5;
+final class PacketReader {
+    private static final int MAX_HEADER_BYTES = 5;
 
     private final ByteBufAllocator allocator;
     private final DecoderLimits limits;
-    private final HeldBytes heldBytes;
+    private final InboundMemory memory;
     private PacketDecoder decoder;
 
     /** Bytes that wait for the rest of a packet, or for reading to resume; mostly null. */
     private @Nullable ByteBuf held;
 
-    /** What the held buffer counts in {@link HeldBytes}. */
+    /** What the held buffer counts in {@link InboundMemory}. */
     private int charged;
 
-    Inbound(
+    PacketReader(
             ByteBufAllocator allocator,
             DecoderLimits limits,
             TopicNames topics,
-            HeldBytes heldBytes) {
-        this.heldBytes = heldBytes;
+            InboundMemory memory) {
+        this.memory = memory;
         this.allocator = allocator;
         this.limits = limits;
         this.decoder = new PacketDecoder(limits, topics);
     }
 
     /** Takes what was read; the caller keeps the buffer. */
-    void read(ByteBuf in, ConnectionHandler to) throws MqttException {
-        while (held != null && in.isReadable() && to.accepts()) {
-            complete(held, in, to);
+    void read(ByteBuf in, ConnectionHandler handler) throws MqttException {
+        while (held != null && in.isReadable() && handler.accepts()) {
+            complete(held, in, handler);
         }
-        if (held == null && in.isReadable() && to.accepts()) {
-            decode(in, to);
+        if (held == null && in.isReadable() && handler.accepts()) {
+            decode(in, handler);
         }
-        if (in.isReadable() && !to.isClosing()) {
+        if (in.isReadable() && !handler.isClosing()) {
             hold(in);
         }
         account();
     }
 
     private void account() {
-        ByteBuf waiting = held;
-        int now = waiting == null ? 0 : HeldBytes.charge(waiting.capacity());
+        ByteBuf buffered = held;
+        int now = buffered == null ? 0 : InboundMemory.charge(buffered.capacity());
         if (now != charged) {
-            heldBytes.change(now - charged);
+            memory.add(now - charged);
             charged = now;
         }
     }
@@ -76,52 +76,53 @@ final class Inbound {
         return charged > 0;
     }
 
-    private void complete(ByteBuf cut, ByteBuf in, ConnectionHandler to) throws MqttException {
-        cut.writeBytes(in, Math.min(missing(cut), in.readableBytes()));
-        decode(cut, to);
-        if (!cut.isReadable()) {
+    private void complete(ByteBuf partial, ByteBuf in, ConnectionHandler handler)
+            throws MqttException {
+        partial.writeBytes(in, Math.min(missing(partial), in.readableBytes()));
+        decode(partial, handler);
+        if (!partial.isReadable()) {
             release();
         }
     }
 
-    private void decode(ByteBuf in, ConnectionHandler to) throws MqttException {
+    private void decode(ByteBuf in, ConnectionHandler handler) throws MqttException {
         int start;
         do {
             start = in.readerIndex();
             int acknowledged = decoder.decodePuback(in);
             if (acknowledged != 0) {
-                to.receivePuback(acknowledged);
+                handler.receivePuback(acknowledged);
                 continue;
             }
             Packet packet = decoder.decode(in);
             if (packet == null) {
                 return;
             }
-            to.receive(packet);
-        } while (to.accepts());
-        if (to.repeatsConnect()) {
+            handler.receive(packet);
+        } while (handler.accepts());
+        if (handler.repeatsConnect()) {
             in.readerIndex(start); // another decoder begins with the CONNECT again
         }
     }
 
     /** How many bytes are needed until the decoder can say more; at least 1. */
-    private static int missing(ByteBuf cut) {
-        return Math.max(1, shortfall(cut));
+    private static int missing(ByteBuf partial) {
+        return Math.max(1, shortfall(partial));
     }
 
     /** Bytes that the first packet lacks; negative if more follow it. */
-    private static int shortfall(ByteBuf cut) {
-        int start = cut.readerIndex();
-        int there = cut.readableBytes();
+    private static int shortfall(ByteBuf partial) {
+        int start = partial.readerIndex();
+        int available = partial.readableBytes();
         int length = 0;
-        for (int i = 1; i < LONGEST_HEADER; i++) {
-            if (i >= there) {
+        for (int i = 1; i < MAX_HEADER_BYTES; i++) {
+            if (i >= available) {
                 return 1;
             }
-            int digit = cut.getByte(start + i);
+            int digit = partial.getByte(start + i);
             length |= (digit & 0x7F) << 7 * (i - 1);
             if (digit >= 0) {
-                return 1 + i + length - there;
+                return 1 + i + length - available;
             }
         }
         return 1;
@@ -135,27 +136,27 @@ final class Inbound {
     }
 
     /** Decodes what was held while the connection was not reading. */
-    void resume(ConnectionHandler to) throws MqttException {
-        ByteBuf waiting = held;
-        if (waiting == null) {
+    void resume(ConnectionHandler handler) throws MqttException {
+        ByteBuf buffered = held;
+        if (buffered == null) {
             return;
         }
-        decode(waiting, to);
-        if (!waiting.isReadable()) {
+        decode(buffered, handler);
+        if (!buffered.isReadable()) {
             release();
-        } else if (to.accepts() && waiting.readerIndex() > 0) {
+        } else if (handler.accepts() && buffered.readerIndex() > 0) {
             // The beginning of a packet alone is left: do not keep the large buffer for it.
             held = null;
-            hold(waiting);
-            waiting.release();
+            hold(buffered);
+            buffered.release();
             account();
         }
     }
 
     /** Whether anything has arrived after the CONNECT that is held back. */
     boolean hasBytesAfterConnect() {
-        ByteBuf waiting = held;
-        return waiting != null && shortfall(waiting) < 0;
+        ByteBuf buffered = held;
+        return buffered != null && shortfall(buffered) < 0;
     }
 
     /** Begins again with the CONNECT, which was held back. */
@@ -167,17 +168,18 @@ final class Inbound {
      * Goes on with another loop's names: a new decoder sees the CONNECT once more, then the handler
      * receives it. If it moves on at once, the next decoder begins with the CONNECT again.
      */
-    void startAgain(TopicNames topics, Connect connect, ConnectionHandler to) throws MqttException {
+    void replayConnect(TopicNames topics, Connect connect, ConnectionHandler handler)
+            throws MqttException {
         decoder = new PacketDecoder(limits, topics);
-        ByteBuf waiting = held;
-        int start = waiting == null ? 0 : waiting.readerIndex();
-        if (waiting == null || decoder.decode(waiting) == null) {
+        ByteBuf buffered = held;
+        int start = buffered == null ? 0 : buffered.readerIndex();
+        if (buffered == null || decoder.decode(buffered) == null) {
             throw new IllegalStateException("moved without a CONNECT");
         }
-        to.receive(connect);
-        if (to.repeatsConnect()) {
-            waiting.readerIndex(start);
-        } else if (!waiting.isReadable()) {
+        handler.receive(connect);
+        if (handler.repeatsConnect()) {
+            buffered.readerIndex(start);
+        } else if (!buffered.isReadable()) {
             release();
         }
     }

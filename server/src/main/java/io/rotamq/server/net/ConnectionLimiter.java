@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * the acceptors of all listeners, which share the bound; any loop.
  */
 @Sharable
-final class Admission extends ChannelInboundHandlerAdapter {
+final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private static final EventType REFUSED =
             new EventType("connect_refused", "too_many_connections", true);
 
@@ -27,9 +27,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private final int limit;
     private final TransportCounters counters;
     private final AtomicInteger open = new AtomicInteger();
-    private final ChannelFutureListener leave = closed -> leave();
+    private final ChannelFutureListener onClose = closed -> onClose();
 
-    Admission(int limit, TransportCounters counters, Meter meter) {
+    ConnectionLimiter(int limit, TransportCounters counters, Meter meter) {
         this.meter = meter;
         this.explanation =
                 limit + " connections are open: raise limits.max-connections or ulimit -n";
@@ -48,7 +48,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
             return;
         }
         counters.accepted.increment();
-        connection.closeFuture().addListener(leave);
+        connection.closeFuture().addListener(onClose);
         context.fireChannelRead(message);
     }
 
@@ -59,7 +59,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
                 : "unknown";
     }
 
-    private void leave() {
+    private void onClose() {
         counters.closed.increment();
         if (open.decrementAndGet() == 0) {
             synchronized (this) {
@@ -69,7 +69,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
 
     /** Waits until nobody is in; false: not in time, or interrupted. */
-    synchronized boolean awaitNone(Duration limit) {
+    synchronized boolean awaitAllClosed(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         try {
             while (open.get() > 0) {
