@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All clients of a run with their history, as the thread that injects the faults directs them. */
@@ -107,8 +109,16 @@ final class Clients implements AutoCloseable {
         }
     }
 
+    /** Takes every client offline, in the middle of its exchanges. */
+    void disconnectAll() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        all().forEach(each -> run(each::goOffline));
+        run(() -> done.complete(null));
+        done.join();
+    }
+
     void reconnectAll() {
-        subscribers.values().forEach(members -> members.forEach(each -> run(each::goOnline)));
+        all().forEach(each -> run(each::goOnline));
     }
 
     /**
@@ -149,7 +159,12 @@ final class Clients implements AutoCloseable {
         return checker.summary();
     }
 
-    void record(Event event) {
+    /** Adds a line for the reader of the history. */
+    void note(String text) {
+        record(new Event.Note(text));
+    }
+
+    private void record(Event event) {
         history.println(Instant.ofEpochMilli(System.currentTimeMillis()) + " " + event);
         checker.accept(event);
     }
@@ -205,7 +220,7 @@ final class Clients implements AutoCloseable {
 
     private void requireNone(String problem, List<String> items) {
         if (!items.isEmpty()) {
-            items.forEach(item -> record(new Event.Note(problem + ": " + item)));
+            items.forEach(item -> note(problem + ": " + item));
             throw new IllegalStateException(
                     problem
                             + " ("
@@ -213,6 +228,11 @@ final class Clients implements AutoCloseable {
                             + "):\n  "
                             + String.join("\n  ", items.subList(0, Math.min(SHOWN, items.size()))));
         }
+    }
+
+    private Stream<FailoverClient> all() {
+        return Stream.concat(
+                publishers.stream(), subscribers.values().stream().flatMap(List::stream));
     }
 
     private void run(Runnable task) {

@@ -55,6 +55,11 @@ abstract class FailoverClient {
         node = nextNode;
     }
 
+    /** The same, to come back at the same node. */
+    final void goOffline() {
+        goOffline(node);
+    }
+
     final void goOnline() {
         online = true;
     }

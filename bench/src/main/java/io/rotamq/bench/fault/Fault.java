@@ -21,7 +21,21 @@ enum Fault {
     /** SIGKILL of etcd, which restarts after a while. */
     ETCD_OUTAGE,
     /** The same, but etcd restarts empty. */
-    ETCD_WIPE;
+    ETCD_WIPE,
+    /** etcd and one node die with their disks, while two nodes keep running. */
+    ETCD_AND_DISK_WIPE,
+    /** SIGKILL of everything. etcd restarts empty, and one node is late. */
+    KILL_ALL_ETCD_WIPE,
+    /** The same, and one node, which may be the late one, restarts empty too. */
+    KILL_ALL_ETCD_AND_DISK_WIPE,
+    /** Everything stops, and the nodes restart with another {@code cluster.prefix}. */
+    NEW_PREFIX,
+    /** Two disks are lost. The cluster is restored from the third node's old data directory. */
+    RESTORE_DIRECTORY,
+    /** All disks are lost. The cluster is restored from the backup of one node, or of each. */
+    RESTORE_BACKUP,
+    /** One bit flips in the Raft log of a stopped node. */
+    LOG_DAMAGE;
 
     @Override
     public String toString() {

@@ -3,6 +3,7 @@ package io.rotamq.bench.fault;
 import io.rotamq.bench.process.Commands;
 import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
+import io.rotamq.bench.process.Wait;
 import io.rotamq.bench.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,8 @@ import picocli.CommandLine.Spec;
                         + " saw.",
         footer = "%n--no-build, as the first argument, skips Maven.")
 public final class FaultCommand implements Callable<Integer> {
+    /** Fewer rounds do not repay the training of an AOT cache. */
+    private static final int ROUNDS_TO_TRAIN = 8;
 
     private final Path root = Path.of(System.getProperty("rotamq.root", "")).toAbsolutePath();
 
@@ -135,7 +138,7 @@ public final class FaultCommand implements Callable<Integer> {
                             Commands.of("--config=" + file, settings));
             try {
                 testbed.start();
-                runRounds(testbed, workspace.directory());
+                runRounds(testbed, image, workspace.directory());
                 return 0;
             } catch (IllegalStateException e) {
                 print(
@@ -150,7 +153,7 @@ public final class FaultCommand implements Callable<Integer> {
         }
     }
 
-    private void runRounds(Testbed testbed, Path directory) throws IOException {
+    private void runRounds(Testbed testbed, NodeImage image, Path directory) throws IOException {
         List<Subscription> subscriptions =
                 workloads.stream()
                         .distinct()
@@ -165,25 +168,39 @@ public final class FaultCommand implements Callable<Integer> {
             clients.start(rate);
             clients.verify();
             testbed.awaitHealthy();
+            if (broker == null && rounds >= ROUNDS_TO_TRAIN) {
+                print("training an AOT cache for the nodes");
+                image.train(testbed.node(0), () -> exercise(testbed, clients));
+                exercise(testbed, clients);
+            }
+            long start = System.nanoTime();
             int number = 0;
             for (Round round : Round.schedule(seed, faults, rounds)) {
-                print(
-                        "round "
-                                + ++number
-                                + "/"
-                                + rounds
-                                + ": "
-                                + round.describe()
-                                + " (so far "
-                                + clients.summary()
-                                + ")");
+                print("round " + ++number + "/" + rounds + ": " + round.describe());
+                long roundStart = System.nanoTime();
                 round.run(testbed, clients);
+                print(
+                        "  passed in %.1f s; so far %s; about %.0f min left"
+                                .formatted(
+                                        Wait.secondsSince(roundStart),
+                                        clients.summary(),
+                                        Wait.secondsSince(start)
+                                                / number
+                                                * (rounds - number)
+                                                / 60));
             }
             print("final verification");
             clients.verify();
             clients.verifyReplay();
             print("PASSED " + rounds + " rounds: " + clients.summary());
         }
+    }
+
+    private static void exercise(Testbed testbed, Clients clients) {
+        clients.spreadPublishers();
+        clients.disconnectAll();
+        clients.verify();
+        testbed.awaitHealthy();
     }
 
     private void print(String line) {

@@ -2,6 +2,7 @@ package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Commands;
 import io.rotamq.bench.process.Launcher;
+import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Workspace;
 import java.io.File;
 import java.io.IOException;
@@ -12,12 +13,16 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * The code that the nodes run: this JVM's class path, packed into jars so that class data sharing
+ * The code that the nodes run: this JVM's class path, packed into jars so that an AOT cache
  * applies. Restarts take most of a run's time, and the distribution's cache lacks the cluster's
  * classes.
  */
 final class NodeImage implements AutoCloseable {
     private static final String PLANTED_SOURCE = "replication/src/test/planted/QuorumCommit.java";
+    private static final String CACHE_OPTIONS = "cache.options";
+
+    /** Relative to the workspace, in which the nodes run. */
+    private static final String CACHE = "image/node.aot";
 
     private final Workspace workspace;
     private final Path root;
@@ -53,12 +58,23 @@ final class NodeImage implements AutoCloseable {
             }
         }
         Launcher launcher = Launcher.ofClasses(root, String.join(File.pathSeparator, entries));
-        // The first node that stops gracefully writes the archive.
-        return options ->
-                launcher.command(
-                        options
-                                + " -XX:+AutoCreateSharedArchive"
-                                + " -XX:SharedArchiveFile=image/classes.jsa");
+        setCacheOption("");
+        return options -> launcher.command(options + " @image/" + CACHE_OPTIONS);
+    }
+
+    /** Restarts a node of the loaded cluster, and caches what it ran for all later starts. */
+    void train(Node node, Runnable load) throws IOException {
+        node.kill();
+        setCacheOption("-XX:AOTCacheOutput=" + CACHE);
+        node.start();
+        load.run();
+        node.process().stop();
+        setCacheOption("-XX:AOTCache=" + CACHE);
+        node.start();
+    }
+
+    private void setCacheOption(String option) throws IOException {
+        Files.writeString(directory.resolve(CACHE_OPTIONS), option);
     }
 
     @Override

@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 /**
  * One fault, its repair and the verification.
  *
- * @param victim the index of the node that is hit, or hit first
- * @param hold how long the fault lasts
+ * @param victim the index of the node that is hit, or hit first; in a restore, of the source
+ * @param hold how long the fault lasts, or how late the late node is
  * @param seed decides the remaining choices
  */
 record Round(Fault fault, int victim, Duration hold, long seed) {
@@ -31,26 +31,58 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 pass.addAll(faults);
                 Collections.shuffle(pass, random);
             }
-            // From shorter than an election to longer than the lease and the adoption delay.
+            Fault fault = pass.removeLast();
+            // From shorter than an election to longer than the lease and the adoption delay. After
+            // a longer outage the running nodes retry etcd slowly, so an empty node can beat them.
+            int longest = fault == Fault.ETCD_AND_DISK_WIPE ? 16_000 : 7_000;
             rounds.add(
                     new Round(
-                            pass.removeLast(),
+                            fault,
                             random.nextInt(Testbed.NODES),
-                            Duration.ofMillis(random.nextInt(500, 7_000)),
+                            Duration.ofMillis(random.nextInt(500, longest)),
                             random.nextLong()));
         }
         return rounds;
     }
 
+    /** How the processes that the fault stopped come back. */
+    StartPlan starts() {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Integer> nodes = List.of(0, 1, 2);
+        List<Integer> all = List.of(0, 1, 2, Testbed.ETCD);
+        StartPlan plan =
+                StartPlan.shuffled(
+                        switch (fault) {
+                            case PAUSE, PARTITION, PARTIAL_PARTITION, ROLLING_RESTART -> List.of();
+                            case KILL, WIPE, LOG_DAMAGE -> List.of(victim);
+                            case ETCD_OUTAGE, ETCD_WIPE -> List.of(Testbed.ETCD);
+                            case ETCD_AND_DISK_WIPE -> List.of(victim, Testbed.ETCD);
+                            case KILL_ALL -> nodes;
+                            case KILL_ALL_ETCD_WIPE,
+                                    KILL_ALL_ETCD_AND_DISK_WIPE,
+                                    NEW_PREFIX,
+                                    RESTORE_DIRECTORY,
+                                    RESTORE_BACKUP ->
+                                    all;
+                        },
+                        random);
+        return fault == Fault.KILL_ALL_ETCD_WIPE || fault == Fault.KILL_ALL_ETCD_AND_DISK_WIPE
+                ? plan.withLate(random.nextInt(Testbed.NODES), hold)
+                : plan;
+    }
+
     String describe() {
+        String node = " " + Testbed.nameOf(victim);
+        String time = " for " + hold.toMillis() + " ms";
         return fault
                 + switch (fault) {
-                    case KILL, PAUSE, PARTITION, PARTIAL_PARTITION ->
-                            " N" + (victim + 1) + " for " + hold.toMillis() + " ms";
-                    case WIPE, ROLLING_RESTART -> " N" + (victim + 1);
-                    case ETCD_OUTAGE, ETCD_WIPE -> " for " + hold.toMillis() + " ms";
-                    case KILL_ALL -> "";
-                };
+                    case KILL, PAUSE, PARTITION, PARTIAL_PARTITION, ETCD_AND_DISK_WIPE ->
+                            node + time;
+                    case ETCD_OUTAGE, ETCD_WIPE -> time;
+                    case KILL_ALL, KILL_ALL_ETCD_WIPE, NEW_PREFIX -> "";
+                    default -> node;
+                }
+                + (starts().steps().size() > 1 ? "; starts " + starts() : "");
     }
 
     void run(Testbed testbed, Clients clients) throws IOException {
@@ -58,71 +90,104 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         clients.spreadPublishers();
         clients.disconnectSome(random);
         Wait.pause(LEAD_IN);
-        clients.record(new Event.Note("FAULT " + describe()));
-        inject(testbed, random);
+        clients.note("FAULT " + describe());
+        inject(testbed, clients, random);
         switch (fault) {
             case WIPE -> clients.verify();
-            case KILL_ALL, ROLLING_RESTART -> {}
-            default -> {
+            case KILL,
+                    PAUSE,
+                    PARTITION,
+                    PARTIAL_PARTITION,
+                    ETCD_OUTAGE,
+                    ETCD_WIPE,
+                    ETCD_AND_DISK_WIPE -> {
                 Wait.pause(hold.dividedBy(2));
                 clients.reconnectAll();
                 Wait.pause(hold.dividedBy(2));
             }
+            default -> clients.reconnectAll();
         }
-        clients.record(new Event.Note("REPAIR " + describe()));
-        repair(testbed);
+        clients.note("REPAIR " + describe());
+        if (fault == Fault.PAUSE) {
+            testbed.node(victim).process().signal("CONT");
+        }
+        testbed.healNetwork();
+        testbed.start(starts(), process -> clients.note("START " + process));
         testbed.nodes().forEach(Node::awaitReady);
         clients.verify();
         testbed.awaitHealthy();
     }
 
-    private void inject(Testbed testbed, Random random) throws IOException {
+    private void inject(Testbed testbed, Clients clients, Random random) throws IOException {
+        Node node = testbed.node(victim);
         switch (fault) {
-            case KILL -> testbed.node(victim).kill();
-            case PAUSE -> testbed.node(victim).process().signal("STOP");
-            case PARTITION -> {
-                testbed.cut(victim, victim + 1);
-                testbed.cut(victim, victim + 2);
-                testbed.cutFromEtcd(victim);
-            }
-            case PARTIAL_PARTITION -> {
-                testbed.cut(victim, victim + 1);
-                if (random.nextBoolean()) {
-                    testbed.cut(victim, victim + 2);
-                }
-            }
-            case WIPE -> testbed.node(victim).wipe();
+            case KILL -> node.kill();
+            case PAUSE -> node.process().signal("STOP");
+            case PARTITION, PARTIAL_PARTITION -> partition(testbed, random);
+            case WIPE -> node.wipe();
             case ROLLING_RESTART -> {
                 for (int i = 0; i < Testbed.NODES; i++) {
                     testbed.node(victim + i).process().stop();
                     testbed.node(victim + i).start();
                 }
             }
-            case KILL_ALL -> {
-                testbed.nodes()
-                        .forEach(
-                                node ->
-                                        ProcessHandle.of(node.process().pid())
-                                                .ifPresent(ProcessHandle::destroyForcibly));
-                testbed.nodes().forEach(Node::kill);
-            }
+            case KILL_ALL -> testbed.kill(testbed.nodes());
             case ETCD_OUTAGE -> testbed.etcd().process().kill();
             case ETCD_WIPE -> testbed.etcd().wipe();
+            case ETCD_AND_DISK_WIPE -> {
+                testbed.etcd().wipe();
+                node.wipe();
+            }
+            case KILL_ALL_ETCD_WIPE, KILL_ALL_ETCD_AND_DISK_WIPE -> {
+                testbed.kill(testbed.nodes());
+                testbed.etcd().wipe();
+                if (fault == Fault.KILL_ALL_ETCD_AND_DISK_WIPE) {
+                    node.wipe();
+                }
+            }
+            case NEW_PREFIX -> {
+                stopOrKill(testbed, testbed.nodes(), clients, random);
+                testbed.etcd().process().kill();
+                testbed.changePrefix();
+            }
+            case RESTORE_DIRECTORY, RESTORE_BACKUP -> restore(testbed, clients, random);
+            case LOG_DAMAGE -> {
+                stopOrKill(testbed, List.of(node), clients, random);
+                clients.note("FLIPPED " + LogDamage.flipBit(node.data(), random));
+            }
         }
     }
 
-    private void repair(Testbed testbed) throws IOException {
-        switch (fault) {
-            case KILL, WIPE -> testbed.node(victim).launch();
-            case PAUSE -> testbed.node(victim).process().signal("CONT");
-            case PARTITION, PARTIAL_PARTITION -> testbed.healNetwork();
-            case KILL_ALL -> {
-                for (Node node : testbed.nodes()) {
-                    node.launch();
-                }
-            }
-            case ETCD_OUTAGE, ETCD_WIPE -> testbed.etcd().start();
-            case ROLLING_RESTART -> {}
+    private void partition(Testbed testbed, Random random) throws IOException {
+        testbed.cut(victim, victim + 1);
+        if (fault == Fault.PARTITION || random.nextBoolean()) {
+            testbed.cut(victim, victim + 2);
+        }
+        if (fault == Fault.PARTITION) {
+            testbed.cutFromEtcd(victim);
+        }
+    }
+
+    private void restore(Testbed testbed, Clients clients, Random random) throws IOException {
+        Restore restore = new Restore(testbed, random.nextBoolean());
+        Node source = testbed.node(victim);
+        clients.disconnectAll();
+        clients.note("RESTORE with " + (restore.emptyEtcd() ? "an empty etcd" : "a new prefix"));
+        if (fault == Fault.RESTORE_DIRECTORY) {
+            restore.fromDirectory(source);
+        } else {
+            restore.fromBackups(random.nextInt(3) == 0 ? testbed.nodes() : List.of(source));
+        }
+    }
+
+    private static void stopOrKill(
+            Testbed testbed, List<Node> nodes, Clients clients, Random random) {
+        if (random.nextBoolean()) {
+            clients.note("SIGTERM");
+            testbed.stop(nodes);
+        } else {
+            clients.note("SIGKILL");
+            testbed.kill(nodes);
         }
     }
 }

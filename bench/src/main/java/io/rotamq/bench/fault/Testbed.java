@@ -13,15 +13,30 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Three replicated nodes and an etcd, each on its own host of a private network. */
 final class Testbed {
     static final int NODES = 3;
 
-    /** Nodes live for seconds, too briefly for the optimising compiler to pay. */
+    /** Stands for etcd among the indexes of the nodes. */
+    static final int ETCD = NODES;
+
+    /** Nodes live for seconds, too briefly for early or optimising compilation to pay. */
     private static final String JAVA_OPTIONS =
-            "-Xmx512m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 -XX:+UseSerialGC";
+            """
+            -Xmx512m -Xmn48m -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:-UsePerfData
+            -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3
+            -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote
+            """;
+
+    /** How long a late node waits for the others, which may rightly be waiting for it. */
+    private static final Duration HEAD_START = Duration.ofSeconds(8);
+
+    /** Longer than a leader's heartbeat, which tells its followers what to apply. */
+    private static final Duration APPLY_TIME = Duration.ofSeconds(1);
 
     private static final List<String> SETTINGS =
             List.of(
@@ -38,6 +53,7 @@ final class Testbed {
     private final List<Network.Host> hosts = new ArrayList<>();
     private final Network.Host etcdHost;
     private final Cluster cluster;
+    private int prefixes;
 
     /** Prepares the processes without starting them. */
     Testbed(Workspace workspace, Launcher launcher, List<String> settings) throws IOException {
@@ -52,7 +68,7 @@ final class Testbed {
                         workspace, etcdHost.wrapper(), new BrokerAddress(etcdHost.address(), 2379));
         List<Node> nodes = new ArrayList<>();
         for (Network.Host host : hosts) {
-            String name = "N" + (nodes.size() + 1);
+            String name = nameOf(nodes.size());
             List<String> listeners =
                     Stream.of("mqtt", "admin", "cluster.link")
                             .map(each -> each + ".host=" + host.address())
@@ -77,6 +93,56 @@ final class Testbed {
     void start() throws IOException {
         etcd().start();
         cluster.start();
+    }
+
+    /** Launches the processes of a plan, and tells the listener each one's name. */
+    void start(StartPlan plan, Consumer<String> listener) throws IOException {
+        for (StartPlan.Step step : plan.steps()) {
+            if (step.late()) {
+                awaitRunningNodes();
+            }
+            Wait.pause(step.delay());
+            listener.accept(nameOf(step.process()));
+            if (step.process() == ETCD) {
+                etcd().start();
+            } else {
+                node(step.process()).launch();
+            }
+        }
+    }
+
+    private void awaitRunningNodes() {
+        long start = System.nanoTime();
+        for (Node node : nodes()) {
+            Wait.until(
+                    node.name() + " to get ready",
+                    () ->
+                            !node.process().isAlive()
+                                    || node.isReady()
+                                    || System.nanoTime() - start > HEAD_START.toNanos());
+        }
+    }
+
+    /** Sends SIGKILL to the nodes at once, and waits. */
+    void kill(List<Node> nodes) {
+        nodes.forEach(node -> node.process().handle().destroyForcibly());
+        nodes.forEach(Node::kill);
+    }
+
+    /** Sends SIGTERM to the nodes at once, and waits. */
+    void stop(List<Node> nodes) {
+        nodes.forEach(node -> node.process().handle().destroy());
+        nodes.forEach(node -> node.process().stop());
+    }
+
+    /** Gives all nodes an unused {@code cluster.prefix} from their next start on. */
+    void changePrefix() {
+        String prefix = "/rotamq-" + ++prefixes + "/";
+        nodes().forEach(node -> node.set("cluster.prefix", prefix));
+    }
+
+    static String nameOf(int process) {
+        return process == ETCD ? "etcd" : "N" + (process + 1);
     }
 
     List<Node> nodes() {
@@ -120,6 +186,33 @@ final class Testbed {
                     }
                     return cluster.isSettled();
                 });
+    }
+
+    /** Waits until every replica has all that an idle cluster has written. */
+    void awaitReplicated() {
+        awaitNoLag();
+        Wait.pause(APPLY_TIME);
+        awaitNoLag();
+    }
+
+    private void awaitNoLag() {
+        for (Node node : nodes()) {
+            Wait.until(
+                    "the followers of " + node.name() + " to catch up",
+                    Wait.LIMIT,
+                    Duration.ofMillis(100),
+                    () ->
+                            node.clusterStatus()
+                                    .at("/replication/groups")
+                                    .valueStream()
+                                    .filter(group -> isLedBy(group, node))
+                                    .flatMap(group -> group.path("replicas").valueStream())
+                                    .allMatch(replica -> replica.path("lag").asLong(-1) == 0));
+        }
+    }
+
+    private static boolean isLedBy(JsonNode group, Node node) {
+        return group.path("leader").asString("").equals(node.name());
     }
 
     /** Saves each node's own view and thread dump, for diagnosis only. */

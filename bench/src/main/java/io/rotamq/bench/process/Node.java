@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,16 +20,20 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A RotaMQ process. It picks free ports, and keeps its data and MQTT port when restarted. */
 public final class Node implements Target {
+    private static final Pattern READY = Pattern.compile("RotaMQ \\S+ ready: (.*)\n");
     private static final Pattern ENDPOINT = Pattern.compile("(\\w+) ([\\d.]+:\\d+)");
     private static final List<String> DEFAULTS =
             List.of("mqtt.port=0", "admin.port=0", "websocket.enabled=false");
 
     private final Workspace workspace;
     private final String name;
-    private final List<String> command;
+    private final List<String> launcher;
+    private final List<String> options;
+    private final Map<String, String> overrides = new LinkedHashMap<>();
     private final Path data;
     private final Map<String, BrokerAddress> endpoints = new ConcurrentHashMap<>();
     private @Nullable Child process;
+    private boolean ready;
 
     /**
      * Prepares a node without starting it.
@@ -39,10 +45,9 @@ public final class Node implements Target {
         this.workspace = workspace;
         this.name = name;
         data = Files.createTempDirectory(workspace.directory(), name.replaceAll("\\W+", "-") + "-");
-        command =
+        this.launcher = launcher;
+        options =
                 Commands.of(
-                        launcher,
-                        "start",
                         "--data",
                         data,
                         Commands.of(DEFAULTS, settings).stream()
@@ -59,9 +64,27 @@ public final class Node implements Target {
 
     /** Starts it without waiting; a replicated node is not ready until a majority runs. */
     public void launch() throws IOException {
-        List<String> samePort =
-                endpoints.isEmpty() ? List.of() : List.of("--set=mqtt.port=" + address().port());
-        process = workspace.spawn(data.getFileName().toString(), Commands.of(command, samePort));
+        if (!endpoints.isEmpty()) {
+            set("mqtt.port", Integer.toString(address().port()));
+        }
+        ready = false;
+        process = spawn("start");
+    }
+
+    /** Changes a setting from the next start on. */
+    public void set(String key, String value) {
+        overrides.put(key, value);
+    }
+
+    /** Runs {@code rotamq restore} for the stopped node. */
+    public void restore(Path source) throws IOException {
+        spawn("restore", source).awaitExit();
+    }
+
+    private Child spawn(Object... arguments) throws IOException {
+        List<String> command = new ArrayList<>(Commands.of(launcher, List.of(arguments), options));
+        overrides.forEach((key, value) -> command.add("--set=" + key + "=" + value));
+        return workspace.spawn(data.getFileName().toString(), command);
     }
 
     public void awaitReady() {
@@ -77,16 +100,20 @@ public final class Node implements Target {
 
     /** Whether the current process has printed its ready line, which gives its addresses. */
     public boolean isReady() throws IOException {
-        Matcher ready = Pattern.compile("RotaMQ \\S+ ready: (.*)\n").matcher(process().output());
-        if (!ready.find()) {
+        if (ready) {
+            return true;
+        }
+        Matcher line = READY.matcher(process().output());
+        if (!line.find()) {
             return false;
         }
-        ENDPOINT.matcher(ready.group(1))
+        ENDPOINT.matcher(line.group(1))
                 .results()
                 .forEach(
                         found ->
                                 endpoints.put(
                                         found.group(1), BrokerAddress.parse(found.group(2), 0)));
+        ready = true;
         return true;
     }
 
@@ -99,6 +126,10 @@ public final class Node implements Target {
     public void wipe() throws IOException {
         kill();
         Workspace.delete(data);
+    }
+
+    public Path data() {
+        return data;
     }
 
     public Child process() {

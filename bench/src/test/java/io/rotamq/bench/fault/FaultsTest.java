@@ -3,6 +3,7 @@ package io.rotamq.bench.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import java.util.stream.Stream;
 import io.rotamq.bench.process.Child;
 import io.rotamq.bench.process.Commands;
 import io.rotamq.bench.process.Wait;
@@ -34,8 +35,10 @@ class FaultsTest {
 
     @Test
     @Tag("full")
-    void noGuaranteeBreaksThroughAnyFault() throws Exception {
-        assertThat(run(0, "--rounds " + Fault.values().length)).contains("PASSED");
+    void noGuaranteeBreaksThroughAnyFaultOrRestore() throws Exception {
+        assertThat(run(0, "--rounds " + Fault.values().length))
+                .contains(Stream.of(Fault.values()).map(fault -> ": " + fault).toList())
+                .contains("PASSED");
     }
 
     @Test
