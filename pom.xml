@@ -22,6 +22,7 @@
     <module>mqtt</module>
     <module>core</module>
     <module>storage</module>
+    <module>launcher</module>
     <module>cluster</module>
     <module>replication</module>
     <module>worker</module>
@@ -158,6 +159,11 @@
         <artifactId>rotamq-cluster</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-launcher</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-launcher</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
       <artifactId>rotamq-tools</artifactId>
     </dependency>
     <!-- The tests start nodes from the class path, and the load uses the same TLS library. -->

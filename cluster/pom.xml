@@ -64,6 +64,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -73,7 +78,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- An etcd to test with. Also when tests are skipped: who depends on it asks for it all the same. -->
+            <!-- A network that breaks. Also when tests are skipped: who depends on it asks for it all the same. -->
             <id>fixtures</id>
             <goals>
               <goal>test-jar</goal>

@@ -136,7 +136,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- An etcd to test with, and a network that breaks. -->
+      <!-- A network that breaks. -->
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-cluster</artifactId>
       <type>test-jar</type>
@@ -176,6 +176,11 @@
     <dependency>
       <groupId>org.eclipse.paho</groupId>
       <artifactId>org.eclipse.paho.mqttv5.client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-launcher</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

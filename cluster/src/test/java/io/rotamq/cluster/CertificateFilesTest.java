@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.cluster.tls.PemFiles;
 import io.rotamq.core.cluster.Ear;
+import io.rotamq.launcher.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -109,23 +109,12 @@ final class BrokerNode {
 
     /** Stands still from now on: SIGSTOP. */
     void suspend() {
-        signal("STOP");
+        process().signal("STOP");
     }
 
     /** Goes on: SIGCONT. */
     void unsuspend() {
-        signal("CONT");
-    }
-
-    private void signal(String signal) {
-        try {
-            List<String> command = List.of("kill", "-" + signal, Long.toString(pid()));
-            assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        process().signal("CONT");
     }
 
     // ---- clients

@@ -3,6 +3,8 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.Counter;
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;

@@ -3,6 +3,7 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;

@@ -3,6 +3,8 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

@@ -2,8 +2,8 @@ package io.rotamq.compatibility;
 
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.EtcdProcess;
-import io.rotamq.cluster.FreePort;
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;

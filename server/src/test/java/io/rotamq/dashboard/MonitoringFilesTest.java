@@ -3,7 +3,7 @@ package io.rotamq.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.EtcdProcess;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
 import java.net.URI;

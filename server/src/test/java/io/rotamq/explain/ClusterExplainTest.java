@@ -6,7 +6,7 @@ import static io.rotamq.explain.Operator.row;
 import static io.rotamq.explain.Operator.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.EtcdProcess;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;

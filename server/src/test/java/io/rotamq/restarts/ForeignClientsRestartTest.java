@@ -8,7 +8,7 @@ import io.rotamq.clients.HiveMq5;
 import io.rotamq.clients.Inbox;
 import io.rotamq.clients.Inbox.Delivery;
 import io.rotamq.clients.Kind;
-import io.rotamq.cluster.FreePort;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.rotamq.bench.fault;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.rotamq.bench.process.Wait;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,10 +1,10 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.bench.process.Commands;
-import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Wait;
-import io.rotamq.bench.process.Workspace;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Wait;
+import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +134,7 @@ public final class FaultCommand implements Callable<Integer> {
             Testbed testbed =
                     new Testbed(
                             workspace,
-                            broker == null ? image.build(plantEarlyAck) : Launcher.in(broker),
+                            broker == null ? image.build(plantEarlyAck) : BrokerLauncher.in(broker),
                             Commands.of("--config=" + file, settings));
             try {
                 testbed.start();

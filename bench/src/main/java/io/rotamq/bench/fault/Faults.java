@@ -1,6 +1,6 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.bench.process.Commands;
+import io.rotamq.launcher.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.bench.process.Commands;
-import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Workspace;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Workspace;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class NodeImage implements AutoCloseable {
     }
 
     /** The planted fault shadows a class, so the product needs no switch for it. */
-    Launcher build(boolean plantEarlyAck) throws IOException {
+    BrokerLauncher build(boolean plantEarlyAck) throws IOException {
         List<String> entries =
                 new ArrayList<>(List.of(Commands.classPath().split(File.pathSeparator)));
         Files.createDirectories(directory);
@@ -57,9 +57,10 @@ final class NodeImage implements AutoCloseable {
                 entries.set(i, pack(entries.get(i), directory.resolve(i + ".jar").toString()));
             }
         }
-        Launcher launcher = Launcher.ofClasses(root, String.join(File.pathSeparator, entries));
+        BrokerLauncher launcher =
+                BrokerLauncher.ofClasses(root, String.join(File.pathSeparator, entries));
         setCacheOption("");
-        return options -> launcher.command(options + " @image/" + CACHE_OPTIONS);
+        return launcher.withJavaOptions(List.of("@image/" + CACHE_OPTIONS));
     }
 
     /** Restarts a node of the loaded cluster, and caches what it ran for all later starts. */

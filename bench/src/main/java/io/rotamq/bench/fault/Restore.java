@@ -1,7 +1,7 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Workspace;
+import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ record Restore(Testbed testbed, boolean emptyEtcd) {
         if (emptyEtcd) {
             testbed.etcd().wipe();
         } else {
-            testbed.etcd().process().kill();
+            testbed.etcd().kill();
             testbed.changePrefix();
         }
         for (Map.Entry<Node, Path> source : sources.entrySet()) {

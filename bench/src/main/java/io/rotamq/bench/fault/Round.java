@@ -1,7 +1,7 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Wait;
+import io.rotamq.launcher.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 }
             }
             case KILL_ALL -> testbed.kill(testbed.nodes());
-            case ETCD_OUTAGE -> testbed.etcd().process().kill();
+            case ETCD_OUTAGE -> testbed.etcd().kill();
             case ETCD_WIPE -> testbed.etcd().wipe();
             case ETCD_AND_DISK_WIPE -> {
                 testbed.etcd().wipe();
@@ -147,7 +147,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             }
             case NEW_PREFIX -> {
                 stopOrKill(testbed, testbed.nodes(), clients, random);
-                testbed.etcd().process().kill();
+                testbed.etcd().kill();
                 testbed.changePrefix();
             }
             case RESTORE_DIRECTORY, RESTORE_BACKUP -> restore(testbed, clients, random);

@@ -1,13 +1,12 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.bench.process.Commands;
-import io.rotamq.bench.process.Etcd;
-import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Wait;
-import io.rotamq.bench.process.Workspace;
-import io.rotamq.tools.client.BrokerAddress;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.Wait;
+import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -56,16 +55,15 @@ final class Testbed {
     private int prefixes;
 
     /** Prepares the processes without starting them. */
-    Testbed(Workspace workspace, Launcher launcher, List<String> settings) throws IOException {
+    Testbed(Workspace workspace, BrokerLauncher launcher, List<String> settings)
+            throws IOException {
         this.workspace = workspace;
         network = new Network(workspace);
         for (int i = 0; i < NODES; i++) {
             hosts.add(network.addHost());
         }
         etcdHost = network.addHost();
-        Etcd etcd =
-                new Etcd(
-                        workspace, etcdHost.wrapper(), new BrokerAddress(etcdHost.address(), 2379));
+        EtcdProcess etcd = EtcdProcess.prepare(workspace, etcdHost.wrapper(), etcdHost.address());
         List<Node> nodes = new ArrayList<>();
         for (Network.Host host : hosts) {
             String name = nameOf(nodes.size());
@@ -78,7 +76,8 @@ final class Testbed {
                     new Node(
                             workspace,
                             name,
-                            Commands.of(host.wrapper(), launcher.command(JAVA_OPTIONS)),
+                            launcher.withJavaOptions(Commands.words(JAVA_OPTIONS))
+                                    .through(host.wrapper()),
                             Commands.of(
                                     SETTINGS,
                                     etcd.settingsFor(name),
@@ -154,7 +153,7 @@ final class Testbed {
         return nodes().get(index % NODES);
     }
 
-    Etcd etcd() {
+    EtcdProcess etcd() {
         return cluster.etcd();
     }
 

@@ -1,13 +1,13 @@
 package io.rotamq.bench.measure;
 
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.bench.process.Commands;
-import io.rotamq.bench.process.Etcd;
 import io.rotamq.bench.process.Jvm;
-import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rivals;
-import io.rotamq.bench.process.Workspace;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
 public record Build(
         String name,
         Workspace workspace,
-        Launcher launcher,
+        BrokerLauncher launcher,
         String javaOptions,
         List<String> overrides) {
     private static final String DEFAULT_JAVA_OPTIONS =
@@ -38,7 +38,7 @@ public record Build(
 
     /** Starts an etcd and the nodes N1, N2 and N3. */
     public Cluster cluster(String... settings) throws IOException {
-        Etcd etcd = new Etcd(workspace, List.of(), Workspace.freeAddress()).start();
+        EtcdProcess etcd = EtcdProcess.prepare(workspace, List.of(), "127.0.0.1").start();
         List<Node> nodes = new ArrayList<>();
         for (String node : List.of("N1", "N2", "N3")) {
             nodes.add(prepare(node, Commands.of(etcd.settingsFor(node), List.of(settings))));
@@ -50,7 +50,7 @@ public record Build(
         return new Node(
                 workspace,
                 node,
-                launcher.command(DEFAULT_JAVA_OPTIONS + " " + javaOptions),
+                launcher.withJavaOptions(Commands.words(DEFAULT_JAVA_OPTIONS + " " + javaOptions)),
                 Commands.of(settings, overrides));
     }
 }

@@ -1,14 +1,14 @@
 package io.rotamq.bench.measure;
 
-import io.rotamq.bench.process.Child;
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.bench.process.Commands;
-import io.rotamq.bench.process.Launcher;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rivals;
 import io.rotamq.bench.process.Target;
-import io.rotamq.bench.process.Wait;
-import io.rotamq.bench.process.Workspace;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Wait;
+import io.rotamq.launcher.Workspace;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.RunListener;
@@ -94,10 +94,10 @@ public final class Harness implements AutoCloseable {
 
     /** The build under test. */
     public Build build() {
-        Launcher launcher =
+        BrokerLauncher launcher =
                 options.classes
-                        ? Launcher.ofClasses(root, Commands.classPath())
-                        : Launcher.in(root);
+                        ? BrokerLauncher.ofClasses(root, Commands.classPath())
+                        : BrokerLauncher.in(root);
         return new Build("RotaMQ", workspace, launcher, options.javaOptions, options.settings);
     }
 
@@ -110,7 +110,7 @@ public final class Harness implements AutoCloseable {
                         new Build(
                                 "Baseline",
                                 workspace,
-                                Launcher.in(options.baseline),
+                                BrokerLauncher.in(options.baseline),
                                 "",
                                 List.of()));
     }

@@ -1,5 +1,7 @@
 package io.rotamq.bench.process;
 
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,7 +9,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Nodes and their etcd. Clients connect to the first node unless told otherwise. */
-public record Cluster(String name, Etcd etcd, List<Node> nodes) implements Target {
+public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implements Target {
     /** Starts all nodes at once and waits until the cluster has settled. */
     public Cluster start() throws IOException {
         for (Node node : nodes) {

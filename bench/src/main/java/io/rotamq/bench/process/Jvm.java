@@ -1,5 +1,7 @@
 package io.rotamq.bench.process;
 
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;

@@ -2,32 +2,32 @@ package io.rotamq.bench.process;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A RotaMQ process. It picks free ports, and keeps its data and MQTT port when restarted. */
 public final class Node implements Target {
-    private static final Pattern READY = Pattern.compile("RotaMQ \\S+ ready: (.*)\n");
-    private static final Pattern ENDPOINT = Pattern.compile("(\\w+) ([\\d.]+:\\d+)");
     private static final List<String> DEFAULTS =
             List.of("mqtt.port=0", "admin.port=0", "websocket.enabled=false");
 
     private final Workspace workspace;
     private final String name;
-    private final List<String> launcher;
+    private final BrokerLauncher launcher;
     private final List<String> options;
     private final Map<String, String> overrides = new LinkedHashMap<>();
     private final Path data;
@@ -40,7 +40,7 @@ public final class Node implements Target {
      *
      * @param settings KEY=VALUE pairs, or options of {@code rotamq start} such as --config=FILE
      */
-    public Node(Workspace workspace, String name, List<String> launcher, List<String> settings)
+    public Node(Workspace workspace, String name, BrokerLauncher launcher, List<String> settings)
             throws IOException {
         this.workspace = workspace;
         this.name = name;
@@ -48,11 +48,7 @@ public final class Node implements Target {
         this.launcher = launcher;
         options =
                 Commands.of(
-                        "--data",
-                        data,
-                        Commands.of(DEFAULTS, settings).stream()
-                                .map(each -> each.startsWith("--") ? each : "--set=" + each)
-                                .toList());
+                        "--data", data, BrokerLauncher.settings(Commands.of(DEFAULTS, settings)));
     }
 
     /** Starts it and waits until it is ready. */
@@ -82,39 +78,30 @@ public final class Node implements Target {
     }
 
     private Child spawn(Object... arguments) throws IOException {
-        List<String> command = new ArrayList<>(Commands.of(launcher, List.of(arguments), options));
-        overrides.forEach((key, value) -> command.add("--set=" + key + "=" + value));
-        return workspace.spawn(data.getFileName().toString(), command);
+        List<String> changed =
+                overrides.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue())
+                        .toList();
+        return workspace.spawn(
+                data.getFileName().toString(),
+                launcher.command(List.of(arguments), options, BrokerLauncher.settings(changed)));
     }
 
     public void awaitReady() {
-        Wait.until(
-                name + " to start",
-                () -> {
-                    if (!process().isAlive()) {
-                        throw process().exited();
-                    }
-                    return isReady();
-                });
+        process().await(name + " to start", () -> process().isAlive() && isReady());
     }
 
     /** Whether the current process has printed its ready line, which gives its addresses. */
     public boolean isReady() throws IOException {
-        if (ready) {
-            return true;
+        if (!ready) {
+            Map<String, InetSocketAddress> listeners = BrokerLauncher.listeners(process());
+            listeners.forEach(
+                    (kind, at) ->
+                            endpoints.put(
+                                    kind, new BrokerAddress(at.getHostString(), at.getPort())));
+            ready = !listeners.isEmpty();
         }
-        Matcher line = READY.matcher(process().output());
-        if (!line.find()) {
-            return false;
-        }
-        ENDPOINT.matcher(line.group(1))
-                .results()
-                .forEach(
-                        found ->
-                                endpoints.put(
-                                        found.group(1), BrokerAddress.parse(found.group(2), 0)));
-        ready = true;
-        return true;
+        return ready;
     }
 
     /** Sends SIGKILL and waits. */

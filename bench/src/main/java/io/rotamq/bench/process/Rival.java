@@ -1,5 +1,6 @@
 package io.rotamq.bench.process;
 
+import io.rotamq.launcher.Child;
 import io.rotamq.tools.client.BrokerAddress;
 import java.util.List;
 

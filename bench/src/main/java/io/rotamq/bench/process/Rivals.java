@@ -2,6 +2,11 @@ package io.rotamq.bench.process;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.FreePort;
+import io.rotamq.launcher.Wait;
+import io.rotamq.launcher.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.File;
 import java.io.IOException;
@@ -33,7 +38,7 @@ public final class Rivals {
 
     /** Mosquitto without queue limits, with further lines of configuration. */
     public Rival mosquitto(String... lines) throws IOException {
-        BrokerAddress address = Workspace.freeAddress();
+        BrokerAddress address = freeAddress();
         Path data = newDirectory();
         Path file =
                 Files.write(
@@ -57,7 +62,7 @@ public final class Rivals {
 
     /** Artemis or Hivemq, by the name of its launcher class. */
     public Rival embedded(String launcher) throws IOException {
-        BrokerAddress address = Workspace.freeAddress();
+        BrokerAddress address = freeAddress();
         String classPath = classPath(launcher, launcher);
         Child process =
                 workspace.spawn(
@@ -78,7 +83,7 @@ public final class Rivals {
     public Rival nats(int servers) throws IOException {
         List<String> routes = new ArrayList<>();
         for (int i = 0; i < servers; i++) {
-            routes.add("nats://" + Workspace.freeAddress());
+            routes.add("nats://" + freeAddress());
         }
         List<Child> processes = new ArrayList<>();
         for (String route : routes) {
@@ -116,7 +121,7 @@ public final class Rivals {
 
     /** One KRaft node that is both broker and controller. */
     public Rival kafka() throws IOException {
-        BrokerAddress address = Workspace.freeAddress();
+        BrokerAddress address = freeAddress();
         Path data = newDirectory();
         Path file =
                 Files.writeString(
@@ -134,7 +139,7 @@ public final class Rivals {
                         share.coordinator.state.topic.min.isr=1
                         share.coordinator.state.topic.num.partitions=4
                         """
-                                .formatted(address, Workspace.freeAddress(), data));
+                                .formatted(address, freeAddress(), data));
         List<String> java =
                 Commands.java(
                         "-Xms1g",
@@ -197,5 +202,9 @@ public final class Rivals {
 
     private Path newDirectory() throws IOException {
         return Files.createTempDirectory(workspace.directory(), "rival-");
+    }
+
+    private static BrokerAddress freeAddress() {
+        return new BrokerAddress("127.0.0.1", FreePort.take());
     }
 }

@@ -2,9 +2,9 @@ package io.rotamq.bench.table;
 
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
-import io.rotamq.bench.process.Child;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
+import io.rotamq.launcher.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

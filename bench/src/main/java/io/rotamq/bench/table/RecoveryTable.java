@@ -4,7 +4,7 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.bench.process.Wait;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
 

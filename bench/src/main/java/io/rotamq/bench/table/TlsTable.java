@@ -4,8 +4,8 @@ import io.rotamq.bench.measure.Column;
 import io.rotamq.bench.measure.Comparison;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.process.Commands;
 import io.rotamq.bench.process.Target;
+import io.rotamq.launcher.Commands;
 import java.io.IOException;
 import java.util.List;
 

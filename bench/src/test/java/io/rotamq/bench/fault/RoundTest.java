@@ -27,7 +27,9 @@ class RoundTest {
         assertThat(rounds).allMatch(round -> round.starts().equals(round.starts()));
         assertThat(rounds.stream().map(RoundTest::order).distinct())
                 .hasSize(24)
-                .allSatisfy(order -> assertThat(order).containsExactlyInAnyOrder(0, 1, 2, Testbed.ETCD));
+                .allSatisfy(
+                        order ->
+                                assertThat(order).containsExactlyInAnyOrder(0, 1, 2, Testbed.ETCD));
     }
 
     @Test
@@ -40,7 +42,9 @@ class RoundTest {
                     .map(StartPlan.Step::late)
                     .containsExactly(false, false, false, true);
         }
-        assertThat(rounds).map(round -> order(round).getLast() == round.victim()).contains(true, false);
+        assertThat(rounds)
+                .map(round -> order(round).getLast() == round.victim())
+                .contains(true, false);
     }
 
     private static List<Integer> order(Round round) {

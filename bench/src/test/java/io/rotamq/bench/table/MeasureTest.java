@@ -2,7 +2,7 @@ package io.rotamq.bench.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.bench.process.Commands;
+import io.rotamq.launcher.Commands;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.EtcdProcess;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.PublishPacket;

@@ -4,17 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -32,10 +34,10 @@ public final class CliProcess implements AutoCloseable {
                     "--set=storage.reserve=0",
                     "--set=node.shards=2");
 
-    private final Process process;
+    private final Child process;
     private final Path log;
     private final List<RawClient> clients = new ArrayList<>();
-    private String readyLine;
+    private Map<String, InetSocketAddress> listeners;
 
     /**
      * Starts the command.
@@ -44,21 +46,15 @@ public final class CliProcess implements AutoCloseable {
      */
     public CliProcess(Path directory, List<String> wrapper, List<String> arguments)
             throws IOException {
-        List<String> command = new ArrayList<>(wrapper);
-        command.add(ProcessHandle.current().info().command().orElseThrow());
-        command.addAll(
-                List.of(
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xmx256m",
-                        "--enable-native-access=ALL-UNNAMED"));
-        command.addAll(BrokerProcess.classPathOptions());
-        command.add(Main.class.getName());
-        command.addAll(arguments);
+        List<String> command =
+                BrokerLauncher.forTests(Main.class).through(wrapper).command(arguments);
         log = Files.createTempFile(directory, "stderr", ".txt");
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("ROTAMQ_"));
-        process = builder.redirectError(log.toFile()).start();
+        process =
+                new Child(
+                        Commands.builder(command)
+                                .directory(directory.toFile())
+                                .redirectError(log.toFile()),
+                        Files.createTempFile(directory, "stdout", ".txt"));
     }
 
     /** Starts a broker on free ports; {@link #port} waits until it is ready. */
@@ -71,12 +67,15 @@ public final class CliProcess implements AutoCloseable {
     }
 
     public int port(String listener) throws IOException {
-        if (readyLine == null) {
-            readyLine = String.valueOf(process.inputReader(UTF_8).readLine());
+        if (listeners == null) {
+            try {
+                listeners = BrokerLauncher.awaitListeners(process);
+            } catch (IllegalStateException e) {
+                throw new AssertionError(log(), e);
+            }
         }
-        Matcher address = Pattern.compile(listener + " 127\\.0\\.0\\.1:(\\d+)").matcher(readyLine);
-        assertThat(address.find()).as(log()).isTrue();
-        return Integer.parseInt(address.group(1));
+        assertThat(listeners).containsKey(listener);
+        return listeners.get(listener).getPort();
     }
 
     public String adminUrl() throws IOException {
@@ -103,31 +102,25 @@ public final class CliProcess implements AutoCloseable {
     /** Sends SIGHUP, waits for a text in the log and returns what was logged meanwhile. */
     public String hangUp(String expected) throws IOException, InterruptedException {
         int start = log().length();
-        assertThat(
-                        new ProcessBuilder("kill", "-HUP", Long.toString(process.pid()))
-                                .start()
-                                .waitFor())
-                .isZero();
+        process.signal("HUP");
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(log().substring(start)).contains(expected));
         return log().substring(start);
     }
 
     public int exitStatus() throws InterruptedException {
-        assertThat(process.waitFor(TIMEOUT)).as("the process has ended").isTrue();
-        return process.exitValue();
+        return process.awaitStatus(TIMEOUT);
     }
 
     /** Sends SIGTERM and returns the exit status. */
     public int stop() throws InterruptedException {
-        process.destroy();
-        return exitStatus();
+        return process.stop();
     }
 
     /** Sends SIGKILL while the clients are still connected. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
         clients.forEach(RawClient::close);
     }
 }

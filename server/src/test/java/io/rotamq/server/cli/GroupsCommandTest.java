@@ -2,7 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.FreePort;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;

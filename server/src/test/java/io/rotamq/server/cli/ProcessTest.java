@@ -2,10 +2,11 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -76,16 +77,10 @@ class ProcessTest {
 
     private Process run(String... arguments) throws IOException {
         // A shell starts background jobs with SIGINT ignored, which the child would inherit.
-        List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.add("--enable-native-access=ALL-UNNAMED"); // as the launcher does
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.add(FakeBrokerProcess.class.getName());
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("ROTAMQ_"));
-        Process process = builder.start();
+        BrokerLauncher launcher =
+                BrokerLauncher.forTests(FakeBrokerProcess.class)
+                        .through(List.of("env", "--default-signal=INT"));
+        Process process = Commands.builder(launcher.command(List.of(arguments))).start();
         processes.add(process);
         return process;
     }

@@ -2,7 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.EtcdProcess;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.TestBroker;

@@ -6,7 +6,7 @@ import static io.rotamq.server.replication.ReplicationNodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.cluster.EtcdProcess;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.EtcdProcess;
 import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.ReplicationStatus;

@@ -4,12 +4,12 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.bench.process.Etcd;
 import io.rotamq.bench.process.Jvm;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
 import io.rotamq.bench.process.Target;
-import io.rotamq.bench.process.Wait;
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.Latency;
@@ -95,7 +95,7 @@ public final class SubscriptionsTable implements Table {
             List<String> filters,
             BiConsumer<String, Number> row)
             throws IOException {
-        Etcd etcd = cluster.etcd();
+        EtcdProcess etcd = cluster.etcd();
         List<Long> etcdPid = List.of(etcd.process().pid());
         Jvm first = cluster.nodes().getFirst().jvm();
         int count = filters.size();

@@ -3,7 +3,7 @@ package io.rotamq.bench.table.stream;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.bench.process.Wait;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;

@@ -1,4 +1,4 @@
-package io.rotamq.bench.process;
+package io.rotamq.launcher;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +42,9 @@ public final class Wait {
     public static void pause(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("interrupted while waiting");
+            }
             LockSupport.parkNanos(left);
         }
     }

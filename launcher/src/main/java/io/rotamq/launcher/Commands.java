@@ -1,4 +1,4 @@
-package io.rotamq.bench.process;
+package io.rotamq.launcher;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -16,6 +16,13 @@ public final class Commands {
                 .flatMap(part -> part instanceof List<?> list ? list.stream() : Stream.of(part))
                 .map(Object::toString)
                 .toList();
+    }
+
+    /** A process that inherits no broker settings from the environment. */
+    public static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(key -> key.startsWith("ROTAMQ_"));
+        return builder;
     }
 
     /** Splits at white space. */

@@ -1,9 +1,6 @@
-package io.rotamq.bench.process;
+package io.rotamq.launcher;
 
-import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,13 +21,6 @@ public final class Workspace implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** A loopback address for a server that cannot pick and report a port itself. */
-    public static BrokerAddress freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new BrokerAddress("127.0.0.1", socket.getLocalPort());
-        }
-    }
-
     /** Deletes a directory tree, if it exists. */
     public static void delete(Path tree) throws IOException {
         if (Files.exists(tree)) {
@@ -46,15 +36,12 @@ public final class Workspace implements AutoCloseable {
         return directory;
     }
 
-    /**
-     * Starts a process that logs to NAME.log. It inherits no broker settings from the environment.
-     */
+    /** Starts a process that logs to NAME.log. */
     public synchronized Child spawn(String name, List<String> command) throws IOException {
         if (closed) {
             throw new IllegalStateException("shutting down");
         }
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(key -> key.startsWith("ROTAMQ_"));
+        ProcessBuilder builder = Commands.builder(command).directory(directory.toFile());
         builder.environment().put("ROTAMQ_JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         children.removeIf(child -> !child.isAlive());

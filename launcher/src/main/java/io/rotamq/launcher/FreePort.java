@@ -1,4 +1,4 @@
-package io.rotamq.cluster;
+package io.rotamq.launcher;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -9,15 +9,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports of the loopback interface for processes that are ended and come back: not of those that the
- * system gives to whoever connects. Such a one may be taken while its process is away, even by who
- * tries to connect with that process: then he is connected with himself.
+ * Loopback ports for processes that restart. They lie below the ephemeral range, where an outgoing
+ * connection could take a port while its process is down, and even connect to itself.
  */
 public final class FreePort {
     private static final int LOWEST = 12_000;
     private static final int COUNT = 18_000;
 
-    /** Begins elsewhere in each JVM. */
+    /** Starts at a different port in each JVM. */
     private static final AtomicInteger NEXT =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
@@ -25,7 +24,7 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** One that nobody listens at, and that this JVM has not given to anybody yet. */
+    /** A port that has no listener, and that this JVM has not handed out yet. */
     public static int take() {
         for (int tried = 0; tried < COUNT; tried++) {
             int port = LOWEST + Math.floorMod(NEXT.getAndIncrement(), COUNT);

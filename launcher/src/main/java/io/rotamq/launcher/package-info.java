@@ -1,0 +1,5 @@
+/** Internal: starts etcd and broker processes for tests and benchmarks. Not shipped. */
+@NullMarked
+package io.rotamq.launcher;
+
+import org.jspecify.annotations.NullMarked;
