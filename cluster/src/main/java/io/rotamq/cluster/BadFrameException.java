@@ -1,8 +1,8 @@
 package io.rotamq.cluster;
 
 /**
- * What a peer sent cannot be read: its stream ends. Without a stack trace, since it says something
- * about the peer and nothing about this code.
+ * A peer sent bytes that cannot be decoded, which ends its stream. Has no stack trace, because the
+ * fault is the peer's.
  */
 final class BadFrameException extends Exception {
     private final String reason;

@@ -3,7 +3,7 @@ package io.rotamq.cluster;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.rotamq.cluster.EtcdSettings.Login;
+import io.rotamq.cluster.EtcdOptions.Login;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.rotamq.cluster.EtcdSettings.Endpoint;
+import io.rotamq.cluster.EtcdOptions.Endpoint;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -21,13 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to one member of etcd. Everything is answered on the executor, which is a single
- * thread. A member that knows no leader says so instead of letting its caller wait.
+ * One gRPC connection to one etcd member. All callbacks run on a single-threaded executor. Calls
+ * require a leader, so a member without one fails them instead of blocking.
  */
 final class EtcdChannel {
-    /**
-     * A bound against nonsense only: an ended lease that many keys hang on comes as one message.
-     */
+    /** Only a sanity limit: the expiry of a lease with many keys arrives as one message. */
     private static final int LARGEST_MESSAGE = 1 << 29;
 
     private static final Metadata.Key<String> TOKEN =
@@ -41,7 +39,7 @@ final class EtcdChannel {
 
     EtcdChannel(
             Endpoint endpoint,
-            EtcdSettings settings,
+            EtcdOptions settings,
             @Nullable SslContext tls,
             EventLoopGroup network,
             Executor loop) {
@@ -72,7 +70,7 @@ final class EtcdChannel {
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /** Calls from now on are those of a user; null for none. */
+    /** Sets the auth token of later calls; null for none. */
     void useToken(@Nullable String token) {
         calls = withToken(token);
     }
@@ -96,7 +94,7 @@ final class EtcdChannel {
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Streams without a time-out: their users look after them. */
+    /** Streams have no deadline; their users detect time-outs. */
     LeaseGrpc.LeaseStub leaseStream() {
         return LeaseGrpc.newStub(calls);
     }
@@ -105,7 +103,7 @@ final class EtcdChannel {
         return WatchGrpc.newStub(calls);
     }
 
-    /** Ends it and all calls; these still hear of it. */
+    /** Closes the connection. Calls in flight fail through their callbacks. */
     void close() {
         channel.shutdownNow();
     }

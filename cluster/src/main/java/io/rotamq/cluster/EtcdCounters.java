@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What {@link RegistryStatistics} shows; counted by the registry's thread, read by any. */
+/** The registry's statistics. Updated by the registry's thread; any thread may read them. */
 final class EtcdCounters {
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -31,22 +31,11 @@ final class EtcdCounters {
         watchResponded.set(NEVER);
     }
 
-    RegistryStatistics read(long nanos) {
+    /** Milliseconds since the watch last responded; -1 if there is no watch. */
+    long watchLag() {
         long responded = watchResponded.get();
-        return new RegistryStatistics(
-                writes.get(),
-                conflicts.get(),
-                failures.get(),
-                readings.get(),
-                batches.get(),
-                requests.get(),
-                snapshots.get(),
-                connections.get(),
-                leasesLost.get(),
-                waiting.get(),
-                responded == NEVER ? -1 : TimeUnit.NANOSECONDS.toMillis(nanos - responded),
-                revision.get(),
-                lease.get(),
-                endpoint);
+        return responded == NEVER
+                ? -1
+                : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - responded);
     }
 }

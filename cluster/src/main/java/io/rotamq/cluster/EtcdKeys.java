@@ -5,8 +5,9 @@ import io.etcd.jetcd.api.KeyValue;
 import io.rotamq.core.registry.Registry.Entry;
 
 /**
- * How the registry's keys look in etcd. Beside them lie <em>fences</em>, one for each process, that
- * the registry has for itself and tells nobody of. Immutable.
+ * Maps registry keys to etcd keys under the cluster's prefix. The prefix also holds one
+ * <em>fence</em> key per process, which rejects stale writes and is hidden from watchers.
+ * Immutable.
  */
 final class EtcdKeys {
     private static final String FENCES = "fence\0";
@@ -47,7 +48,7 @@ final class EtcdKeys {
         return prefix;
     }
 
-    /** The first key behind all that begin with the prefix; etcd's zero byte if there is none. */
+    /** The exclusive end of the prefix's range; a zero byte, as etcd expects, if it has no end. */
     ByteString end() {
         byte[] bytes = prefix.toByteArray();
         for (int i = bytes.length - 1; i >= 0; i--) {
@@ -59,7 +60,7 @@ final class EtcdKeys {
         return ByteString.copyFrom(new byte[1]);
     }
 
-    /** The smallest key behind this one. */
+    /** The smallest key greater than this one. */
     static ByteString after(ByteString key) {
         return key.concat(ByteString.copyFrom(new byte[1]));
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the node's lease alive over one connection, or has a new one granted. That the stream ends,
- * with an error or without, and that a keep-alive goes unanswered, ends the connection: a lease
- * that is not known to be kept is not trusted. Lives on the registry's thread.
+ * Keeps the node's lease alive over one connection, or obtains a new lease. The session ends if the
+ * keep-alive stream ends or a keep-alive is not answered, because the lease can then no longer be
+ * trusted. Confined to the registry's thread.
  */
 final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
     private final EtcdChannel channel;

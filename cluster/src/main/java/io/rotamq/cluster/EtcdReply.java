@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the answer to a single call; exactly one of the two is told, once. */
+/** Adapts a unary gRPC call to two callbacks, of which exactly one is called, once. */
 final class EtcdReply<T> implements StreamObserver<T> {
     private final Consumer<T> success;
     private final Consumer<Status> failure;
@@ -36,7 +36,7 @@ final class EtcdReply<T> implements StreamObserver<T> {
         }
     }
 
-    /** For an operator. */
+    /** A one-line description for logs. */
     static String text(Status status) {
         String description = status.getDescription();
         Throwable cause = status.getCause();

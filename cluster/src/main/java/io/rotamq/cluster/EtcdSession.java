@@ -21,38 +21,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done over one connection to one member of etcd: log in, keep the lease, set the fence,
- * then write, read and watch. It has one way to end, whatever went wrong, and the next one begins
- * anew: nothing is resumed half. Lives on the registry's thread.
+ * The life cycle of one connection to one etcd member: log in, confirm the lease, write the fence
+ * key, then write, read and watch. Any failure ends the session, and the next one starts from
+ * scratch, so no partial state is ever resumed. Confined to the registry's thread.
  */
 final class EtcdSession implements EtcdWrites.Sender {
     private static final long HEARTBEAT = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
     private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
 
-    /** Hears how it goes. */
+    /** Receives the session's events. */
     interface Listener {
         /** Writes may be sent. */
         void established(EtcdSession session);
 
-        /** etcd agreed on something. */
+        /** etcd has completed a request that needs a quorum. */
         void responded();
 
-        /** etcd rejects all new values for this reason; null: it accepts them. */
+        /** etcd rejects all new values for this reason; null if it accepts them again. */
         void writeRefusal(@Nullable Status reason);
 
-        /** The lease that the session was begun with, or got, is over. */
+        /** The session's lease has expired. */
         void leaseLost();
 
         void snapshot(List<Entry> entries, long revision);
 
         void changed(List<Change> changes, long revision);
 
-        /** The session is over; said once. */
+        /** The session has ended. Called once. */
         void ended(EtcdSession session, String reason);
     }
 
-    private final EtcdSettings settings;
+    private final EtcdOptions settings;
     private final EtcdChannel channel;
     private final ByteString fence;
     private final Duration failoverTimeout;
@@ -72,9 +72,9 @@ final class EtcdSession implements EtcdWrites.Sender {
 
     private long nextProbe;
 
-    /** What the sessions of one process have in common. */
+    /** The state that all sessions of a process share. */
     record Context(
-            EtcdSettings settings,
+            EtcdOptions settings,
             EtcdKeys keys,
             ByteString fence,
             EtcdCounters counters,
@@ -97,14 +97,14 @@ final class EtcdSession implements EtcdWrites.Sender {
         watch = new EtcdWatch(channel, this, common.keys, counters);
     }
 
-    /** Where there are other members, one that hesitates is left early. */
-    private static Duration failoverTimeout(EtcdSettings settings) {
+    /** With several endpoints, a slow member is abandoned after one second. */
+    private static Duration failoverTimeout(EtcdOptions settings) {
         Duration limit = settings.callTimeout();
         Duration second = Duration.ofSeconds(1);
         return settings.endpoints().size() > 1 && limit.compareTo(second) > 0 ? second : limit;
     }
 
-    /** Makes a call and continues with its answer unless the session is over; a failure ends it. */
+    /** Makes a call and passes on its response unless the session has ended. A failure ends it. */
     <T> void call(Consumer<StreamObserver<T>> request, Consumer<T> then) {
         auth.call(request, answer -> unlessEnded(() -> then.accept(answer)), this::fail);
     }
@@ -124,7 +124,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         auth.logIn(() -> unlessEnded(lease::begin), this::fail);
     }
 
-    /** Logs in again and continues, if that is the cure for the status; false if it is not. */
+    /** Logs in again and continues if the status calls for a new token; otherwise returns false. */
     boolean renewToken(Status status, Runnable then) {
         if (!auth.needsNewToken(status)) {
             return false;
@@ -206,7 +206,7 @@ final class EtcdSession implements EtcdWrites.Sender {
                 });
     }
 
-    /** Asks for the fence: needs the agreement of etcd, and shows that the lease is not over. */
+    /** Reads the fence key, which needs a quorum and shows that the lease is still valid. */
     private void sendHeartbeat(long now) {
         heartbeatPending = true;
         beaten = now;
@@ -252,7 +252,7 @@ final class EtcdSession implements EtcdWrites.Sender {
                 });
     }
 
-    /** A request that is wrong says nothing about the connection. */
+    /** A rejected request does not mean that the connection is broken. */
     private void endIfBroken(Status status) {
         switch (status.getCode()) {
             case INVALID_ARGUMENT, PERMISSION_DENIED, RESOURCE_EXHAUSTED, NOT_FOUND -> {}
@@ -265,7 +265,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         watch.expect(revision);
     }
 
-    /** Reads one key; one of both is told, once. */
+    /** Reads one key. Exactly one of the callbacks is called, once. */
     void read(ByteString key, Consumer<RangeResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
         auth.call(get(key, settings.callTimeout()), success, failure);
@@ -302,7 +302,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         }
     }
 
-    /** Gives the lease back, then does this, whether that succeeded or not. */
+    /** Revokes the lease, and then runs the action whether or not that succeeded. */
     void revoke(Runnable then) {
         long id = lease.id();
         if (id == 0) {

@@ -1,21 +1,21 @@
 package io.rotamq.cluster;
 
+import io.rotamq.cluster.EtcdOptions.Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where etcd is, and how it is used.
+ * How to connect to etcd.
  *
- * @param endpoints as {@code host:port} or URL; one is used at a time, the next when it fails
- * @param tls null: only if an endpoint says {@code https}, trusting whom the system trusts
- * @param login null: no user
- * @param prefix of all keys; clusters with different ones know nothing of each other
- * @param leaseSeconds after which a node that is silent counts as lost
- * @param callTimeout after which a request has failed
+ * @param endpoints as {@code host:port} or URL; one is used at a time, and the next when it fails
+ * @param tls if null, only {@code https} endpoints use TLS, with the system's CA certificates
+ * @param login null for no authentication
+ * @param prefix of all keys; clusters with different prefixes are independent
+ * @param leaseSeconds the time after which a silent node counts as lost
+ * @param callTimeout the deadline of each request
  */
 public record EtcdSettings(
         List<String> endpoints,
@@ -33,9 +33,9 @@ public record EtcdSettings(
     /**
      * PEM files.
      *
-     * @param ca whom to trust; null: whom the system trusts
-     * @param certificate shown to etcd; null for none
-     * @param key of the certificate
+     * @param ca the trusted CA certificates; null for the system's
+     * @param certificate the client certificate; null for none
+     * @param key the client certificate's private key
      */
     public record Tls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key) {
         public Tls {
@@ -46,20 +46,12 @@ public record EtcdSettings(
         }
     }
 
-    /** A user of etcd. */
+    /** The credentials of an etcd user. */
     public record Login(String user, String password) {
-        /** Not with the password. */
+        /** Omits the password. */
         @Override
         public String toString() {
             return user;
-        }
-    }
-
-    /** Where one member of etcd listens. */
-    record Endpoint(String host, int port, boolean encrypted) {
-        @Override
-        public String toString() {
-            return host + ":" + port;
         }
     }
 
@@ -71,15 +63,18 @@ public record EtcdSettings(
         endpoints.forEach(each -> parse(each, false));
     }
 
-    /** With the usual prefix, lease and time-out, without encryption and user. */
+    /** With the default prefix, lease and time-out, and without TLS or authentication. */
     public static EtcdSettings of(List<String> endpoints) {
         return new EtcdSettings(endpoints, null, null, PREFIX, LEASE_SECONDS, CALL_TIMEOUT);
     }
 
-    List<Endpoint> parsedEndpoints() {
-        List<Endpoint> parsed = new ArrayList<>();
-        endpoints.forEach(each -> parsed.add(parse(each, tls != null)));
-        return parsed;
+    EtcdOptions options() {
+        return new EtcdOptions(
+                endpoints.stream().map(each -> parse(each, tls != null)).toList(),
+                login == null ? null : new EtcdOptions.Login(login.user(), login.password()),
+                prefix,
+                leaseSeconds,
+                callTimeout);
     }
 
     private static Endpoint parse(String text, boolean encrypted) {

@@ -19,10 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all there is, in pages of one revision, and then hears of every change behind it. A watch
- * that is cancelled, ends, says nothing though it is asked, or does not tell what this node itself
- * has written ends the connection; the next one begins with all there is. Lives on the registry's
- * thread.
+ * Reads a snapshot in pages of one revision, and then watches for later changes. The session ends
+ * if the watch is cancelled, closes, ignores progress requests or misses this node's own writes;
+ * the next session starts with a new snapshot. Confined to the registry's thread.
  */
 final class EtcdWatch implements StreamObserver<WatchResponse> {
     private static final int FIRST_PAGE = 100;
@@ -31,7 +30,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     private static final long PROGRESS_INTERVAL = TimeUnit.SECONDS.toNanos(1);
     private static final long RESPONSE_TIMEOUT = TimeUnit.SECONDS.toNanos(4);
 
-    /** Longer: a watch that answers but lags behind on a busy machine has only to be waited for. */
+    /** Longer, because a watch that responds but lags on a busy machine will catch up. */
     private static final long EVENT_TIMEOUT = TimeUnit.SECONDS.toNanos(10);
 
     private final EtcdChannel channel;
@@ -46,7 +45,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     private long lastResponse;
     private long lastProgressRequest;
 
-    /** The latest change that this node made, and one that it has not heard of since a while. */
+    /** The revisions of this node's latest write, and of one that the watch has yet to report. */
     private long latestWrite;
 
     private long awaitedRevision;
@@ -95,7 +94,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         }
     }
 
-    /** As many as make up a page of the wished size, but not suddenly very many more. */
+    /** Aims at {@link #PAGE_BYTES} per page, but grows at most fourfold at a time. */
     private static int nextLimit(RangeResponse response, int limit) {
         long each = Math.max(1, response.getSerializedSize() / response.getKvsCount());
         return Math.clamp(PAGE_BYTES / each, 1, Math.min(LARGEST_PAGE, limit * 4));
@@ -122,7 +121,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
                         .build());
     }
 
-    /** This node made a change at that revision: the watch has to tell of it. */
+    /** Records a write of this node, which the watch must report. */
     void expect(long changed) {
         latestWrite = Math.max(latestWrite, changed);
         if (awaitedRevision == 0 && changed > revision) {
@@ -131,7 +130,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         }
     }
 
-    /** A watch that lags behind, but comes on, is not left. */
+    /** Any progress restarts the time-out, so that a lagging watch is kept. */
     private void advanceTo(long at) {
         revision = at;
         awaitedSince = lastResponse;
@@ -180,8 +179,8 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
     }
 
     /**
-     * Only events are looked at: an answer about progress has its revision from when it was asked
-     * for, and etcd may send events of later ones before it.
+     * Checks events only. A progress response has the revision at the time of its request, and etcd
+     * may send later events before it.
      */
     private boolean wentBack(List<Event> events) {
         return !events.isEmpty() && events.getFirst().getKv().getModRevision() <= revision;
@@ -191,7 +190,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         return revision == snapshotRevision && event.getKv().getModRevision() == snapshotRevision;
     }
 
-    /** Events come in the order of their revisions, all of one revision together. */
+    /** Reports events in revision order, with one call per revision. */
     private void report(List<Event> events) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {

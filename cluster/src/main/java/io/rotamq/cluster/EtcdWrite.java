@@ -15,19 +15,19 @@ import io.rotamq.core.registry.Registry.Write;
 import java.util.List;
 
 /**
- * A write that waits for its answer.
+ * A queued write and its callback.
  *
- * @param since nanoseconds of {@link System#nanoTime}
+ * @param since when it was queued, in {@link System#nanoTime}
  */
 record EtcdWrite(Write write, Answer answer, long since) {
-    /** What the message that carries a write has beside key and value, roughly. */
+    /** Approximate encoding overhead, in bytes, apart from key and value. */
     private static final int OVERHEAD = 64;
 
     boolean isConditional() {
         return write.expected() != Registry.ANY;
     }
 
-    /** Bytes of its message, roughly. */
+    /** Approximate encoded size in bytes. */
     int size() {
         String value = write.value();
         int texts = write.key().length() * 2 + (value == null ? 0 : value.length());
@@ -35,8 +35,8 @@ record EtcdWrite(Write write, Answer answer, long since) {
     }
 
     /**
-     * What to say instead of this in a transaction: an unconditional write as it is, a conditional
-     * one as a transaction of its own, which else reads what is there.
+     * The write as an operation of a transaction. A conditional write becomes a nested transaction,
+     * which reads the current entry if its condition fails.
      */
     RequestOp operation(EtcdKeys keys, long lease) {
         ByteString key = keys.bytes(write.key());
@@ -77,16 +77,16 @@ record EtcdWrite(Write write, Answer answer, long since) {
         return operation.build();
     }
 
-    /** What etcd said to its {@link #operation}. */
+    /** The result of the {@link #operation}. */
     sealed interface Result {
         /**
-         * Done.
+         * The write was applied.
          *
-         * @param changed whether that changed anything, so that the watch must tell of it
+         * @param changed whether it changed anything, so that the watch must report it
          */
         record Done(boolean changed) implements Result {}
 
-        /** Something else is there: one or no pair. */
+        /** The condition failed; holds the current entry, if there is one. */
         record Conflict(List<io.etcd.jetcd.api.KeyValue> present) implements Result {}
     }
 

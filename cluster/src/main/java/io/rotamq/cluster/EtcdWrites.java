@@ -16,41 +16,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that wait or are under way. They are sent in batches, several at a time; of one key only
- * one is under way, so that writes of a key are done in order, whatever becomes of each. Whoever
- * waits to have his condition judged is sent first: a client waits for it. Lives on the registry's
- * thread.
+ * Batches writes into transactions, several of which may be in flight. Each key has at most one
+ * write in flight, which keeps its writes in order even if some fail. Conditional writes go first,
+ * because a client is waiting for them. Confined to the registry's thread.
  *
- * <p>Each batch is done only if this process' fence is as the connection left it. A connection
- * begins by changing its fence; so a batch of an earlier one, which was given up and is still on
- * its way somewhere, can no longer be done, and not after a later write.
+ * <p>Every transaction is conditional on this process's fence key, which each new session rewrites.
+ * So a delayed transaction of an abandoned session cannot be applied after a later write.
  */
 final class EtcdWrites {
-    /** etcd takes 128 in a transaction, those within its operations included. */
+    /** etcd allows 128 operations per transaction, including nested ones. */
     static final int MAXIMUM_OPERATIONS = 120;
 
-    /** A third of what etcd takes. */
+    /** A third of etcd's default request limit. */
     private static final int MAXIMUM_BYTES = 1 << 19;
 
-    /** etcd's own disk writes are batched: more under way is more done with each. */
+    /** etcd batches its disk writes, so concurrent transactions raise throughput. */
     private static final int MAXIMUM_BATCHES = 8;
 
-    /** Sends a batch; one of both is told, once, and later. */
+    /** Sends transactions. Exactly one callback is called for each, once and asynchronously. */
     interface Sender {
         void send(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure);
 
-        /** Adds what every batch is done under. */
+        /** Adds the fence condition to a transaction. */
         TxnRequest.Builder begin(TxnRequest.Builder batch);
 
         long lease();
 
-        /** Whether it is of any use to send by it. */
+        /** Whether it can still send. */
         boolean isOpen();
 
-        /** The fence is not as it was: nothing of the batch was done, nor will be. */
+        /** The fence key has changed: the transaction was not applied, and no later one will be. */
         void fenced();
 
-        /** A write is done that the watch must tell of. */
+        /** A write was applied that the watch must report. */
         void changed(long revision);
     }
 
@@ -87,7 +85,7 @@ final class EtcdWrites {
         (first.isConditional() ? conditional : unconditional).add(first.write().key());
     }
 
-    /** Sends by this from now on; null: waits. */
+    /** Sets the sender; with null, writes wait. */
     void use(@Nullable Sender next) {
         sender = next;
         pump();
@@ -97,7 +95,7 @@ final class EtcdWrites {
         return byKey.isEmpty();
     }
 
-    /** Sends what can be sent. */
+    /** Sends batches up to the limit on those in flight. */
     void pump() {
         Sender current = sender;
         while (current != null && inFlight < MAXIMUM_BATCHES) {
@@ -174,7 +172,7 @@ final class EtcdWrites {
         }
     }
 
-    /** One write that etcd does not take must not fail others: they are tried in halves. */
+    /** Bisects a rejected batch, so that one bad write does not fail the others. */
     private void refused(Sender via, List<EtcdWrite> batch, Status status) {
         boolean definite =
                 switch (status.getCode()) {
@@ -195,7 +193,7 @@ final class EtcdWrites {
         complete(write, () -> write.answer().failed(reason));
     }
 
-    /** The first write of its key is over; the next one's turn is before the answer's effects. */
+    /** Completes a key's first write. Its next write is scheduled before the callback runs. */
     private void complete(EtcdWrite write, Runnable answer) {
         String key = write.write().key();
         Deque<EtcdWrite> queue = queue(key);
@@ -210,7 +208,7 @@ final class EtcdWrites {
         callbacks.accept(answer);
     }
 
-    /** Fails what has waited since before this moment and is not under way. */
+    /** Fails the unsent writes that were queued before this time. */
     void expire(long before, String reason) {
         int failed = 1;
         while (failed > 0) {
@@ -218,7 +216,7 @@ final class EtcdWrites {
         }
     }
 
-    /** Those of one key are as old as their order: the first is looked at, then its successor. */
+    /** Checks the oldest write of each key; the caller repeats this for their successors. */
     private int expire(Deque<String> from, long before, String reason) {
         int failed = 0;
         for (int left = from.size(); left > 0; left--) {

@@ -33,14 +33,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the frames that {@link FrameEncoder} writes. */
 final class FrameDecoder {
-    /** The fewest bytes that one takes: flags, topic, publisher and payload. */
+    /** A lower bound on an encoded message: flags, topic, publisher and payload. */
     private static final int SMALLEST_MESSAGE = 5;
 
     private FrameDecoder() {}
 
-    /**
-     * The frame of that type which the reader has entered; null if this version does not know it.
-     */
+    /** Decodes the reader's current frame; null if this release does not know its type. */
     static @Nullable Frame read(int type, WireReader in) throws BadFrameException {
         Frame frame = body(type, in);
         if (frame == null) {

@@ -7,8 +7,8 @@ import io.rotamq.mqtt.Publish;
 import java.util.List;
 
 /**
- * About how many bytes a frame takes while it waits, in memory and then on the wire. The same for
- * the same frame, whenever it is asked: what was added when it came is subtracted when it goes.
+ * Estimates the bytes that a queued frame occupies. The estimate for a frame never changes, so the
+ * amount added on enqueue is the amount subtracted on dequeue.
  */
 final class FrameSize {
     private static final int BASE = 64;

@@ -1,8 +1,8 @@
 package io.rotamq.cluster;
 
 /**
- * The numbers that say what a frame is. They are never given another meaning; a node skips those
- * that it does not know, because a newer one may send them.
+ * The type codes of frames. A code is never reused. Unknown types are skipped, because a newer node
+ * may send them.
  */
 final class FrameType {
     static final int HELLO = 1;

@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link on gRPC: to each peer one stream with this node's frames, from each peer one with its
- * frames, each on a connection of its own. A stream is accepted only from a process that {@link
- * #connect} has named: one that comes earlier waits a while for that.
+ * The {@link Link} on gRPC. Each pair of nodes has one stream in each direction, each on its own
+ * connection. A stream is accepted only from a process named in {@link #connect}; one that arrives
+ * earlier waits briefly for that call.
  */
 public final class GrpcLink implements Link, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcLink.class);
 
-    /** More do not wait to be accepted. */
+    /** The limit on streams that wait to be accepted. */
     private static final int WAITING_LIMIT = 256;
 
     private static final long FLUSH_MILLIS = 2000;
@@ -37,7 +37,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     private final int port;
     private final Map<String, PeerConnection> peers = new ConcurrentHashMap<>();
 
-    /** Streams from nodes that nobody has named yet; each entry of the thread of its node. */
+    /** Streams from nodes that are not known yet. Each entry is confined to its node's thread. */
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
     private final LongAdder refused = new LongAdder();
@@ -60,9 +60,9 @@ public final class GrpcLink implements Link, AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @throws IOException if the port cannot be had, or the TLS files cannot be used
+     * @throws IOException if the port cannot be bound or the TLS files are unusable
      */
     public static GrpcLink open(LinkSettings settings) throws IOException {
         return new GrpcLink(settings);
@@ -158,7 +158,7 @@ public final class GrpcLink implements Link, AutoCloseable {
         return transport.prepareReload();
     }
 
-    /** All peers as they are now, by name. */
+    /** The current status of all peers, sorted by name. */
     public List<PeerStatus> peers() {
         return peers.values().stream()
                 .map(PeerConnection::status)
@@ -166,12 +166,12 @@ public final class GrpcLink implements Link, AutoCloseable {
                 .toList();
     }
 
-    /** How many streams were sent away: of other clusters, versions, processes, of strangers. */
+    /** The number of refused streams: wrong cluster, version or process, or not a node at all. */
     public long refused() {
         return refused.sum();
     }
 
-    /** Sends what waits, as far as that is soon done, and ends all streams. */
+    /** Sends the queued frames, for a limited time, and closes all streams. */
     @Override
     public void close() {
         synchronized (this) {
@@ -194,7 +194,7 @@ public final class GrpcLink implements Link, AutoCloseable {
         transport.stop();
     }
 
-    /** Receives streams: what gRPC calls. */
+    /** Matches incoming streams with known peers. */
     private final class StreamAcceptor implements IncomingStream.Acceptor {
         ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
             IncomingStream stream = new IncomingStream(call, this, settings.timing());
@@ -230,7 +230,7 @@ public final class GrpcLink implements Link, AutoCloseable {
             if (before != null) {
                 before.stream.refuse("another stream takes its place");
             }
-            // Sooner than the other side loses its patience, so that it hears why.
+            // Shorter than the other side's handshake time-out, so that it learns the reason.
             long millis = settings.timing().patience().toMillis() * 4 / 5;
             transport
                     .loop(node)

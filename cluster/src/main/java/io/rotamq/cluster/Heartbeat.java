@@ -1,10 +1,10 @@
 package io.rotamq.cluster;
 
 /**
- * A sign of life, on both directions of a stream.
+ * A heartbeat, sent in both directions of a stream.
  *
- * @param time of the sender's own clock, any value but 0; 0: the receiver need not answer
- * @param echo the time of the beat that this one answers; 0 if it answers none
+ * @param time the sender's clock, to be echoed; 0 if no echo is wanted
+ * @param echo the time of the heartbeat that this one answers; 0 if it answers none
  */
 record Heartbeat(long time, long echo) {
     byte[] encode() {

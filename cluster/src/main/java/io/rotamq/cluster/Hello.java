@@ -3,16 +3,16 @@ package io.rotamq.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first thing that each side of a stream says: who it is, and whom it means. It never changes
- * its beginning; what a newer version adds stands behind and is not read.
+ * The handshake that each side of a stream sends first. Its existing fields never change; a newer
+ * release may append fields, which are ignored.
  *
- * @param oldest version of the frames that it still speaks
- * @param newest version of the frames that it speaks
- * @param cluster name of the cluster: others are refused
- * @param node its name
- * @param incarnation tells its processes apart
- * @param to name of the node that it wants to speak to
- * @param toIncarnation the process of that node that it wants to speak to
+ * @param oldest the oldest protocol version that the sender supports
+ * @param newest the newest protocol version that the sender supports
+ * @param cluster the cluster's name, which must match
+ * @param node the sender's name
+ * @param incarnation the sender's process
+ * @param to the name of the intended receiver
+ * @param toIncarnation the intended receiver's process
  */
 record Hello(
         int oldest,
@@ -22,10 +22,10 @@ record Hello(
         long incarnation,
         String to,
         long toIncarnation) {
-    /** Of the frames that this code writes. */
+    /** The protocol version that this release writes. */
     static final int VERSION = 2;
 
-    /** Longer ones are nobody's. */
+    /** The size limit of a handshake, in bytes. */
     static final int LIMIT = 8192;
 
     private static final long MAGIC = 0x526f_7461_4d51_0001L; // "RotaMQ", format 1
@@ -54,10 +54,10 @@ record Hello(
     }
 
     /**
-     * Why this node, who said this, cannot go on with who said the other; null if it can.
+     * Why the other side's handshake does not match this node's; null if it does.
      *
-     * @param from name of the node that it expects
-     * @param process the process of that node that it expects
+     * @param from the name of the expected node
+     * @param process the incarnation of the expected node
      */
     @Nullable String mismatch(Hello other, String from, long process) {
         if (!cluster.equals(other.cluster)) {

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream from a peer. gRPC calls it on its connection's thread, where frames are decoded;
- * everything else happens on the thread of the peer, whose frames go to the listener in order. At
- * most two batches are in memory: the next is asked for when one has been handed over.
+ * One stream from a peer. Frames are decoded on the connection's thread; everything else, including
+ * their delivery to the listener in order, happens on the peer's thread. At most two batches are in
+ * memory: the next is requested when one has been delivered.
  */
 final class IncomingStream extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], byte[]> call;
@@ -21,35 +21,35 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     private final long silenceNanos;
     private final StringCache strings = new StringCache();
 
-    /** Of the connection's thread. */
+    /** Confined to the connection's thread. */
     private @Nullable Hello hello;
 
-    /** The connection's thread writes it, the peer's reads it. */
+    /** Written by the connection's thread, and read by the peer's. */
     private volatile long lastReceived;
 
-    /** Set on the peer's thread before more is asked for. */
+    /** Set on the peer's thread before more messages are requested. */
     private volatile @Nullable PeerConnection peer;
 
     private volatile @Nullable EventLoop loop;
 
-    /** The rest of the peer's thread. */
+    /** This and the following fields are confined to the peer's thread. */
     private boolean ended;
 
     private long lastHeartbeatSent;
     private long lastPeerHeartbeat;
 
-    /** Where streams that have greeted go. */
+    /** Decides on streams that have sent their handshake. */
     interface Acceptor {
-        /** Why such a one is not wanted; null if it is. */
+        /** Why the handshake is refused; null if it is valid. */
         @Nullable String mismatch(Hello hello);
 
-        /** The thread of that node. */
+        /** The thread that serves a node. */
         EventLoop loop(String node);
 
-        /** On that thread: it waits to be accepted. */
+        /** A stream waits to be accepted. Called on its node's thread. */
         void arrived(IncomingStream stream, Hello hello);
 
-        /** Somebody was sent away. */
+        /** A stream was refused. */
         void refused(String remote, String reason);
     }
 
@@ -67,8 +67,8 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         if (owner == null) {
             readHello(message);
         } else if (now - lastReceived > silenceNanos) {
-            // This process was stopped, or the network: the peer has given this stream up and told
-            // its core so. What lay in buffers meanwhile must not be delivered after all.
+            // This process or the network was paused, and the peer has already reported the stream
+            // as down. Frames that were buffered meanwhile must not be delivered.
             onLoop(() -> end("it was interrupted"));
         } else {
             lastReceived = now;
@@ -76,7 +76,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /** Part of a batch is a sign of life too, but does not revive a stream that has timed out. */
+    /** Part of a batch counts as a heartbeat, but does not revive a stream that has timed out. */
     void bytesArrived() {
         long now = System.nanoTime();
         if (now - lastReceived <= silenceNanos) {
@@ -152,7 +152,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         call.request(1);
     }
 
-    /** Milliseconds since anything came; any thread. */
+    /** Milliseconds since anything was received; any thread. */
     long silence() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReceived);
     }
@@ -161,7 +161,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         return ended;
     }
 
-    /** The peer takes this stream as its own. */
+    /** Assigns the stream to its peer and answers the handshake. */
     void accept(PeerConnection owner, Hello answer) {
         lastReceived = System.nanoTime();
         lastHeartbeatSent = lastReceived;
@@ -172,7 +172,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         call.request(2);
     }
 
-    /** Looks at the clock, now and then. */
+    /** Detects silence and sends heartbeats. */
     void tick(long now, LinkTiming timing) {
         if (now - lastReceived > silenceNanos) {
             end("it is silent");
@@ -205,7 +205,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         onLoop(() -> end("it is gone"));
     }
 
-    /** Nothing of this stream is heard any more after this. */
+    /** Ends the stream; none of its frames is delivered afterwards. */
     void end(String reason) {
         if (ended) {
             return;
@@ -218,7 +218,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /** Sends it away before it was accepted. */
+    /** Refuses a stream that has not been accepted. */
     void refuse(String reason) {
         if (ended) {
             return;
@@ -235,7 +235,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /** On the peer's thread if there is one yet, else here. */
+    /** Runs a task on the peer's thread, or directly if the peer is not known yet. */
     private void onLoop(Runnable task) {
         EventLoop owner = loop;
         if (owner == null || owner.inEventLoop()) {

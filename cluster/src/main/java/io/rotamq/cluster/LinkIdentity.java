@@ -1,10 +1,10 @@
 package io.rotamq.cluster;
 
 /**
- * Who this node is on the link.
+ * This node's identity in the link's handshake.
  *
- * @param cluster name of its cluster; nodes of others are refused
- * @param node its name
- * @param incarnation tells its processes apart, as its record in the registry does
+ * @param cluster the cluster's name; nodes of other clusters are refused
+ * @param node the node's name
+ * @param incarnation identifies this process of the node, as in its registration
  */
 public record LinkIdentity(String cluster, String node, long incarnation) {}

@@ -3,15 +3,15 @@ package io.rotamq.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a link needs to know.
+ * The configuration of a link.
  *
- * @param self who this node is
- * @param host address that it listens on
- * @param port that it listens on; 0: any
- * @param queueBytes how much may wait for one peer
- * @param threads how many threads serve all streams; each peer belongs to one of them
- * @param timing how soon it notices and retries
- * @param tls null: in the clear, for a network that is trusted
+ * @param self this node's identity
+ * @param host the address to listen on
+ * @param port the port to listen on; 0 for any free port
+ * @param queueBytes the limit on the bytes queued for one peer
+ * @param threads the number of link threads; each peer is served by one of them
+ * @param timing time-outs and retry delays
+ * @param tls null for plaintext, on a trusted network
  */
 public record LinkSettings(
         LinkIdentity self,

@@ -3,15 +3,16 @@ package io.rotamq.cluster;
 import java.time.Duration;
 
 /**
- * How soon the link notices and retries.
+ * The link's time-outs and retry delays.
  *
- * @param heartbeat how often each side of a stream says that it lives
- * @param silence a peer that was not heard of for so long is down
- * @param patience how long a peer may take to greet
- * @param firstRetry how long after a failure to connect again; doubled after each further one
- * @param longestRetry the longest of these
- * @param breakerFailures so many failures of the latest twice as many attempts open the breaker
- * @param breakerDelay how long after that until one attempt is made as a probe
+ * @param heartbeat the interval of heartbeats in each direction
+ * @param silence a peer that sends nothing for this long is down
+ * @param patience the time-out of the handshake
+ * @param firstRetry the delay before the first reconnect; doubled after each further failure
+ * @param longestRetry the maximum reconnect delay
+ * @param breakerFailures the circuit breaker opens after this many failures among twice as many
+ *     attempts
+ * @param breakerDelay how long the breaker stays open before a trial attempt
  */
 public record LinkTiming(
         Duration heartbeat,
@@ -31,7 +32,7 @@ public record LinkTiming(
                     5,
                     Duration.ofSeconds(1));
 
-    /** How often clocks are looked at. */
+    /** The interval at which time-outs are checked. */
     Duration tick() {
         return heartbeat.dividedBy(3);
     }

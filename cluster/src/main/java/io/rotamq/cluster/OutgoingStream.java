@@ -22,20 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream to a peer, with the connection that it runs on and the queue before it: whatever was
- * queued for a stream ends with it. Owned by the peer's thread; any thread may {@link #send}. What
- * waits is bounded in bytes; what gRPC has taken is bounded by its {@code isReady}.
+ * One stream to a peer, with its connection and its send queue. Frames that are still queued when
+ * it ends are discarded. Owned by the peer's thread; any thread may {@link #send}. The queue is
+ * bounded in bytes, and gRPC's own buffer by {@code isReady}.
  */
 final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingStream.class);
 
-    /** A batch is sent when it has so many bytes, or when nothing more waits. */
+    /** A batch is sent when it reaches this size, or when the queue is empty. */
     private static final int BATCH_BYTES = 64 << 10;
 
-    /** gRPC takes batches until so many bytes have not reached the connection. */
+    /** gRPC accepts batches while fewer bytes than this are buffered. */
     private static final int READY_BELOW = 2 * BATCH_BYTES;
 
-    /** After so many batches other streams of this thread have their turn. */
+    /** After this many batches, the thread serves its other streams. */
     private static final int BATCHES_PER_TURN = 16;
 
     private final PeerConnection peer;
@@ -58,7 +58,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private boolean established;
     private boolean finishing;
 
-    /** All was sent, and nothing more may be. */
+    /** Whether the stream is half-closed after its last frame. */
     private boolean complete;
 
     private boolean ended;
@@ -80,7 +80,10 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         call.sendMessage(hello.encode());
     }
 
-    /** Any thread. What waits is counted before it is queued, so that the bound holds for all. */
+    /**
+     * Any thread. A frame is counted before it is queued, so the limit holds for concurrent
+     * senders.
+     */
     Sent send(Frame frame) {
         long size = FrameSize.of(frame);
         if (size > Transport.LARGEST_BATCH) {
@@ -106,7 +109,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     }
 
     private void wake() {
-        // Read before it is written: in a burst it is set, and stays in everybody's cache.
+        // Reading first avoids contended writes: during a burst the flag is already set.
         if (!woken.get() && woken.compareAndSet(false, true)) {
             loop.execute(this::pump);
         }
@@ -118,14 +121,14 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     }
 
     private void pump() {
-        // Before the queue is looked at: who comes later wakes this again.
+        // Cleared before the queue is read, so that a later frame schedules another run.
         woken.set(false);
         if (!established || complete || ended) {
             return;
         }
         try {
             sendBatches();
-        } catch (RuntimeException e) { // the edge of this loop: half a frame may have been written
+        } catch (RuntimeException e) { // half a frame may have been written, so the stream must end
             LOG.error("a frame cannot be sent, its stream ends", e);
             end("this node failed to send a frame");
         }
@@ -209,7 +212,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         }
     }
 
-    /** Looks at the clock, now and then. */
+    /** Detects time-outs and sends heartbeats. */
     void tick(long now, LinkTiming timing) {
         if (!established) {
             if (now - startedAt > timing.patience().toNanos()) {
@@ -220,7 +223,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         } else if (!complete
                 && now - lastHeartbeatSent >= timing.heartbeat().toNanos()
                 && call.isReady()) {
-            // Not when it is not ready: then the peer hears what is on its way.
+            // Skipped while gRPC's buffer is full: the buffered data shows that this node is alive.
             lastHeartbeatSent = now;
             call.sendMessage(new Heartbeat(now == 0 ? 1 : now, 0).encode());
         }
@@ -231,7 +234,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         return now - lastEchoed > timing.silence().toNanos();
     }
 
-    /** Sends what waits, then ends. */
+    /** Sends the queued frames, then ends the stream. */
     void finish() {
         finishing = true;
         pump();
@@ -253,7 +256,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
                 : status.getDescription() + detail;
     }
 
-    /** Nothing of this stream is heard any more after this. */
+    /** Ends the stream and discards its queue. */
     void end(String reason) {
         if (ended) {
             return;

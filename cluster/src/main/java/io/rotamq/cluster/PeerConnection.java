@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One process of another node: the stream to it, the stream from it, and when to try again. All of
- * it, and all calls of the listener about this peer, on one thread, which is that of every process
- * of this node; any thread may {@link #send} and ask for the {@link #status}.
+ * The link to one process of another node: the outgoing stream, the incoming stream, and
+ * reconnection with back-off and a circuit breaker. All of it, including the listener's callbacks,
+ * runs on one thread, which is the same for every process of that node. Any thread may call {@link
+ * #send} and {@link #status}.
  */
 final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-    /** Doubling stops here; the longest wait is reached before. */
+    /** Prevents overflow; the maximum delay is reached earlier. */
     private static final int MAXIMUM_DOUBLINGS = 16;
 
     /** Congestion is logged again only after it has been absent for this long. */
@@ -41,15 +42,15 @@ final class PeerConnection {
     private final CircuitBreaker<Object> breaker;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The stream that frames can be sent on. */
+    /** The outgoing stream, once its handshake is complete. */
     private volatile @Nullable OutgoingStream open;
 
-    /** The same, or one that has not been answered yet. */
+    /** The outgoing stream, including during its handshake. */
     private @Nullable OutgoingStream outgoing;
 
     private volatile @Nullable IncomingStream incoming;
 
-    /** The same, or the last that there was. */
+    /** The latest incoming stream, even if it has ended. */
     private volatile @Nullable IncomingStream latest;
 
     private volatile @Nullable String lastFailure;
@@ -62,7 +63,7 @@ final class PeerConnection {
     private boolean closed;
 
     /**
-     * @param hello what this node says to it
+     * @param hello this node's handshake for the peer
      */
     PeerConnection(
             Hello hello,
@@ -117,7 +118,7 @@ final class PeerConnection {
         return at == 0 ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - at);
     }
 
-    /** Begins to connect, and to look at the clock. */
+    /** Starts connecting and checking time-outs. */
     void start() {
         tick();
         connect();
@@ -140,7 +141,7 @@ final class PeerConnection {
                             this, loop, transport.connect(host, port, loop), settings.queueBytes());
             outgoing = stream;
             stream.start(hello);
-        } catch (IllegalArgumentException e) { // the address
+        } catch (IllegalArgumentException e) { // a malformed address
             failed(String.valueOf(e.getMessage()));
         }
     }
@@ -149,7 +150,7 @@ final class PeerConnection {
         return hello.mismatch(answer, node, incarnation);
     }
 
-    /** The peer has answered. */
+    /** The outgoing stream's handshake is complete. */
     void established(OutgoingStream stream) {
         breaker.recordSuccess();
         failuresInARow = 0;
@@ -159,7 +160,7 @@ final class PeerConnection {
         notifyListener(() -> listener.up(node, incarnation));
     }
 
-    /** The stream is gone. */
+    /** The outgoing stream has ended. */
     void ended(OutgoingStream stream, String reason) {
         if (stream != outgoing) {
             return;
@@ -192,14 +193,14 @@ final class PeerConnection {
         long doubled =
                 timing.firstRetry().toNanos() << Math.min(failuresInARow++, MAXIMUM_DOUBLINGS);
         long ceiling = Math.min(doubled, timing.longestRetry().toNanos());
-        // Not all nodes at once when one of them comes back.
+        // Jitter, so that the nodes do not all reconnect to a restarted peer at once.
         retryAfter(
                 Duration.ofNanos(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1)));
     }
 
     private void retryAfter(Duration delay) {
         if (!closed) {
-            // One more, so that the breaker is ready when it is asked.
+            // Rounded up, so that the breaker's delay has passed.
             loop.schedule(this::connect, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
         }
     }
@@ -236,7 +237,7 @@ final class PeerConnection {
         }
     }
 
-    /** A stream from it, which replaces an earlier one: of that nothing is heard any more. */
+    /** Accepts an incoming stream, and ends the previous one first. */
     void accept(IncomingStream stream) {
         if (stream.isEnded()) {
             return;
@@ -262,7 +263,7 @@ final class PeerConnection {
         }
     }
 
-    /** The edge of this loop: a fault of who is told must not end the stream for all others. */
+    /** A failure of the listener must not end the stream for all other frames. */
     private void notifyListener(Runnable event) {
         try {
             event.run();
@@ -271,7 +272,7 @@ final class PeerConnection {
         }
     }
 
-    /** Sends what waits, then ends the stream to it; any thread. */
+    /** Sends the queued frames, then ends the outgoing stream; any thread. */
     CompletableFuture<Void> finish() {
         loop.execute(
                 () -> {

@@ -3,7 +3,7 @@ package io.rotamq.cluster;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is counted of a peer; most on its thread, read from any. */
+/** The counters of one peer. Mostly updated on its thread; any thread may read them. */
 final class PeerCounters {
     final LongAdder framesSent = new LongAdder();
     final LongAdder batchesSent = new LongAdder();

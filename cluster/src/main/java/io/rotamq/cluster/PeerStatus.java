@@ -3,18 +3,18 @@ package io.rotamq.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer as the link sees it.
+ * The state of the link to one peer.
  *
- * @param address where it listens
- * @param sending whether frames can be sent to it
- * @param receiving whether there is a stream from it
- * @param breaker whether the link tries to connect
- * @param queuedBytes what waits to be sent
+ * @param address where the peer listens
+ * @param sending whether the outgoing stream is up
+ * @param receiving whether the incoming stream is up
+ * @param breaker the state of the circuit breaker
+ * @param queuedBytes the bytes waiting to be sent
  * @param roundTripNanos of the latest heartbeat; 0 before the first
- * @param sent over all streams to it
- * @param received over all streams from it
- * @param events what went wrong
- * @param lastFailure why there was no stream to it the last time; null if that never happened
+ * @param sent totals over all outgoing streams
+ * @param received totals over all incoming streams
+ * @param events counts of connections and failures
+ * @param lastFailure why the outgoing stream last failed; null if it never has
  */
 public record PeerStatus(
         String node,
@@ -30,33 +30,33 @@ public record PeerStatus(
         Events events,
         @Nullable String lastFailure) {
 
-    /** Whether a peer is worth trying. */
+    /** The state of the circuit breaker that limits connection attempts. */
     public enum Breaker {
-        /** Attempts are made. */
+        /** Attempts are allowed. */
         CLOSED,
-        /** None are made for a while. */
+        /** Attempts are suspended. */
         OPEN,
-        /** One is being made to see. */
+        /** One trial attempt is allowed. */
         HALF_OPEN
     }
 
     /**
-     * What went over streams in one direction.
+     * The traffic in one direction.
      *
-     * @param batches messages of gRPC
+     * @param batches the number of gRPC messages
      */
     public record Traffic(long frames, long batches, long bytes) {}
 
     /**
-     * What happened to its streams.
+     * Counts of connections and failures.
      *
-     * @param ups how often a stream to it was established
-     * @param downs how often one was lost
-     * @param failures attempts that failed
-     * @param full frames that were not taken because too much waited
-     * @param lost frames that were taken and not sent because the stream broke
-     * @param unknown frames of a type that this version does not know: skipped
-     * @param bad streams from it that were ended because they could not be read
+     * @param ups outgoing streams that were established
+     * @param downs outgoing streams that broke
+     * @param failures failed connection attempts
+     * @param full frames refused because the queue was full
+     * @param lost queued frames discarded because their stream broke
+     * @param unknown received frames of an unknown type, which were skipped
+     * @param bad incoming streams ended because they could not be decoded
      */
     public record Events(
             long ups, long downs, long failures, long full, long lost, long unknown, long bad) {}

@@ -1,22 +1,22 @@
 package io.rotamq.cluster;
 
 /**
- * What a registry did since it was made, and how it is.
+ * The counters and current state of the connection to etcd.
  *
- * @param writes that were done
- * @param conflicts writes that were not done because something else was expected
- * @param failures writes and readings that failed
- * @param readings that were answered
- * @param batches requests that carried writes
- * @param requests all requests, but those that only keep streams and leases alive
- * @param snapshots how often all there is was told
- * @param connections how often etcd was connected with
- * @param leasesLost how often the lease ran out though the process lived
- * @param waiting writes that are not answered yet
- * @param watchLag milliseconds since the watch was heard of last; -1 if there is none
- * @param revision of the latest change that was told
- * @param lease as etcd names it; 0 if there is none
- * @param endpoint the member of etcd that was tried or used last
+ * @param writes applied writes
+ * @param conflicts conditional writes whose condition failed
+ * @param failures failed writes and reads
+ * @param readings answered reads
+ * @param batches transactions that carried writes
+ * @param requests all requests except keep-alives
+ * @param snapshots snapshots read
+ * @param connections sessions established
+ * @param leasesLost leases that expired while the process was running
+ * @param waiting unanswered writes
+ * @param watchLag milliseconds since the watch last responded; -1 if there is no watch
+ * @param revision the revision of the latest reported change
+ * @param lease the lease's id in etcd; 0 if there is none
+ * @param endpoint the etcd member that was last tried or used
  */
 public record RegistryStatistics(
         long writes,

@@ -10,8 +10,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /**
- * The one method of the link's service: frames to the peer, and signs of life back. The messages of
- * gRPC are batches of frames in the link's own encoding.
+ * The link's only gRPC method: a bidirectional stream with frames in one direction and heartbeats
+ * in the other. Each gRPC message is a batch of frames in the link's own encoding.
  */
 final class StreamMethod {
     private static final String SERVICE = "io.rotamq.Link";
@@ -30,7 +30,7 @@ final class StreamMethod {
         return ServerServiceDefinition.builder(SERVICE).addMethod(DESCRIPTOR, handler).build();
     }
 
-    /** Messages as they are. */
+    /** Passes messages through as byte arrays. */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {
@@ -41,7 +41,7 @@ final class StreamMethod {
         public byte[] parse(InputStream stream) {
             try {
                 if (stream instanceof KnownLength) {
-                    // gRPC has read the whole message: this much is there.
+                    // gRPC has buffered the whole message, so its length is exact.
                     byte[] bytes = new byte[stream.available()];
                     int read = stream.readNBytes(bytes, 0, bytes.length);
                     if (read == bytes.length) {
@@ -55,7 +55,7 @@ final class StreamMethod {
         }
     }
 
-    /** Tells gRPC the length beforehand, so that it takes one buffer of that size. */
+    /** Tells gRPC the length in advance, so that it allocates one buffer of that size. */
     private static final class Source extends ByteArrayInputStream implements KnownLength {
         Source(byte[] bytes) {
             super(bytes);

@@ -9,9 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream has said lately: groups, members, publishers and topics come again and again, and
- * the text of one that is known need not be made anew. What is not among the latest is made, and
- * takes the place of another. Owned by one thread.
+ * A direct-mapped cache of decoded strings and topics. Group names, client identifiers and topics
+ * recur on a stream, and the cache avoids allocating them for every frame. Owned by one thread.
  */
 final class StringCache {
     private static final VarHandle LONG =
@@ -19,7 +18,7 @@ final class StringCache {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
     private static final int SLOT_BITS = 9;
 
-    /** Longer ones are not kept, so that all of them together are small. */
+    /** Longer strings are not cached, which bounds the cache's memory. */
     private static final int MAXIMUM_LENGTH = 128;
 
     private final @Nullable Entry<String>[] texts = slots();
@@ -36,7 +35,7 @@ final class StringCache {
         return new Entry[1 << SLOT_BITS];
     }
 
-    /** The text of these bytes. */
+    /** Decodes UTF-8. */
     String text(byte[] bytes, int from, int length) {
         if (length > MAXIMUM_LENGTH) {
             return new String(bytes, from, length, StandardCharsets.UTF_8);
@@ -51,7 +50,7 @@ final class StringCache {
         return text;
     }
 
-    /** The topic of these bytes; null if they are none. */
+    /** Decodes a topic name; null if it is invalid. */
     @Nullable TopicName topic(byte[] bytes, int from, int length) {
         if (length > MAXIMUM_LENGTH) {
             return TopicName.parse(Arrays.copyOfRange(bytes, from, from + length));
@@ -64,7 +63,7 @@ final class StringCache {
         byte[] utf8 = Arrays.copyOfRange(bytes, from, from + length);
         TopicName topic = TopicName.parse(utf8);
         if (topic != null) {
-            // The topic has these bytes for its own and never changes them.
+            // The topic shares this array and never modifies it.
             topics[slot] = new Entry<>(utf8, topic);
         }
         return topic;

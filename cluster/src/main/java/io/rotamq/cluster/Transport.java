@@ -21,12 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The link's threads, its listening port, and connections to peers. Everything of gRPC runs on
- * these threads, and each peer's connection on the one that owns the peer: most of what happens
- * needs no hand-over.
+ * The link's threads, listening socket and outgoing connections. gRPC runs directly on these
+ * threads, and each outgoing connection on its peer's thread, which avoids most thread switches.
  */
 final class Transport {
-    /** The largest message of MQTT, and what stands around it. */
+    /** The largest MQTT message, plus room for framing. */
     static final int LARGEST_BATCH = (256 << 20) + (1 << 20);
 
     private static final int CONNECT_MILLIS = 1000;
@@ -68,7 +67,7 @@ final class Transport {
         }
     }
 
-    /** The thread that owns the peer of that name, always the same. */
+    /** The thread that serves a peer; always the same for a name. */
     EventLoop loop(String node) {
         return loops.get(Math.floorMod(node.hashCode(), loops.size()));
     }
@@ -94,10 +93,7 @@ final class Transport {
         return builder.build().start();
     }
 
-    /**
-     * A connection of its own for each stream: what is wrong with one that broke cannot hurt the
-     * next.
-     */
+    /** Each stream gets a new connection, so that a broken one cannot affect its successor. */
     ManagedChannel connect(String host, int port, EventLoop loop) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(host, port)

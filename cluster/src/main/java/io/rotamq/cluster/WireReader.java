@@ -7,9 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Reads what a {@link WireWriter} wrote, or what a stranger made up: no length is believed before
- * it is seen that so many bytes are there, so that nothing larger than the batch itself is ever
- * made. Owned by one thread.
+ * Reads the encoding of {@link WireWriter}. The input is untrusted: every length is checked against
+ * the remaining bytes, so nothing larger than the batch is ever allocated. Owned by one thread.
  */
 final class WireReader {
     private static final VarHandle INT =
@@ -21,10 +20,10 @@ final class WireReader {
     private final StringCache strings;
     private int at;
 
-    /** End of what is read now: of a frame, or of the batch. */
+    /** The end of the current frame, or of the batch. */
     private int end;
 
-    /** For the one message that is not like others. */
+    /** For a single message that needs no shared cache. */
     WireReader(byte[] bytes) {
         this(bytes, new StringCache());
     }
@@ -35,12 +34,12 @@ final class WireReader {
         this.end = bytes.length;
     }
 
-    /** Whether another frame begins here. */
+    /** Whether the batch has another frame. */
     boolean hasNext() {
         return at < bytes.length;
     }
 
-    /** Enters the next frame; returns its type. */
+    /** Advances to the next frame and returns its type. */
     int next() throws BadFrameException {
         end = bytes.length;
         require(WireWriter.HEADER);
@@ -53,12 +52,12 @@ final class WireReader {
         return bytes[at++] & 0xFF;
     }
 
-    /** Whatever is left of this frame is not read. */
+    /** Skips the rest of the current frame. */
     void skip() {
         at = end;
     }
 
-    /** This frame must have been read to its end. */
+    /** Checks that the current frame has been read completely. */
     void finish() throws BadFrameException {
         if (at != end) {
             throw new BadFrameException((end - at) + " bytes too many in a frame");
@@ -105,7 +104,7 @@ final class WireReader {
         return (int) value;
     }
 
-    /** How many elements follow, each of at least so many bytes. */
+    /** Reads the number of elements that follow, each of at least {@code smallest} bytes. */
     int count(int smallest) throws BadFrameException {
         long count = varint();
         if (count < 0 || count > (end - at) / smallest) {

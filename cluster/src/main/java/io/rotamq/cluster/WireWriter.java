@@ -9,14 +9,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames as bytes, one after the other: four bytes of length, one of type, then the body. Reused
- * from batch to batch by the one thread that owns it.
+ * Encodes a batch of frames. Each has four bytes of length, one byte of type and a body. Reused for
+ * every batch by the thread that owns it.
  */
 final class WireWriter {
-    /** What stands before a body. */
+    /** The size of a frame's length and type. */
     static final int HEADER = Integer.BYTES + 1;
 
-    /** More than this is not kept for the next batch. */
+    /** A larger buffer is released after its batch. */
     private static final int RETAINED_CAPACITY = 1 << 20;
 
     private static final int SLOTS = 512;
@@ -27,7 +27,7 @@ final class WireWriter {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Texts that were written lately, and their bytes. */
+    /** Recently written strings and their encodings. */
     private final @Nullable String[] texts = new String[SLOTS];
 
     private final byte[][] encoded = new byte[SLOTS][];
@@ -44,7 +44,7 @@ final class WireWriter {
         return end;
     }
 
-    /** All that was written since the last time. */
+    /** Returns the batch and starts a new one. */
     byte[] take() {
         byte[] taken = Arrays.copyOf(bytes, end);
         end = 0;
@@ -62,7 +62,7 @@ final class WireWriter {
         return this;
     }
 
-    /** The frame that was begun last is complete. */
+    /** Completes the current frame by filling in its length. */
     void finish() {
         INT.set(bytes, start, end - start - Integer.BYTES);
     }
@@ -84,7 +84,7 @@ final class WireWriter {
         return this;
     }
 
-    /** Seven bits in each byte, the lowest first; any value, though negative ones take ten. */
+    /** Seven bits per byte, lowest first. A negative value takes ten bytes. */
     WireWriter varint(long value) {
         ensureCapacity(10);
         long rest = value;
@@ -96,7 +96,7 @@ final class WireWriter {
         return this;
     }
 
-    /** An int of any value. */
+    /** An int, encoded as unsigned. */
     WireWriter varint32(int value) {
         return varint(value & 0xFFFF_FFFFL);
     }
@@ -117,7 +117,7 @@ final class WireWriter {
         return this;
     }
 
-    /** UTF-8. Groups, members and publishers come again and again: their bytes are kept. */
+    /** UTF-8. Encodings are cached, because group names and client identifiers recur. */
     WireWriter text(String value) {
         int slot = value.hashCode() & SLOTS - 1;
         if (value.equals(texts[slot])) {

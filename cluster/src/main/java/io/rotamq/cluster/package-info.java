@@ -1,7 +1,7 @@
 /**
- * What joins nodes: the {@link io.rotamq.core.registry.Registry} on etcd and the {@link
- * io.rotamq.core.link.Link} on gRPC. They decide nothing: whom a message goes to, who owns a
- * session, what is done when a node is lost is the core's business.
+ * The cluster's adapters and their settings: the {@link io.rotamq.core.registry.Registry} on etcd
+ * and the {@link io.rotamq.core.link.Link} on gRPC. They only transport data; routing, session
+ * ownership and failure handling are decided in the core.
  */
 @NullMarked
 package io.rotamq.cluster;

@@ -90,9 +90,9 @@ class EtcdAccessTest {
         }
         assertThatThrownBy(() -> EtcdSettings.of(List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThat(EtcdSettings.of(List.of("host", "https://[::1]:99")).parsedEndpoints())
+        assertThat(EtcdSettings.of(List.of("host", "https://[::1]:99")).options().endpoints())
                 .hasToString("[host:2379, [::1]:99]")
-                .extracting(EtcdSettings.Endpoint::encrypted)
+                .extracting(EtcdOptions.Endpoint::encrypted)
                 .containsExactly(false, true);
     }
 

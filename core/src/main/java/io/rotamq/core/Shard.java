@@ -38,11 +38,11 @@ import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedWriter;
 import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.mqtt.Publish;
@@ -59,6 +59,7 @@ public final class Shard {
     private static final long MAINTENANCE_MILLIS = 1_000;
 
     private final Node node;
+    private final SharedState shared;
     private final int index;
     private final Clock clock;
     private final Meter meter;
@@ -66,7 +67,10 @@ public final class Shard {
     private final ThrottledPublishers throttled = new ThrottledPublishers();
     private final EventLoop loop = new Loop();
     private final Mailbox mailbox;
+    private final WaitingSessions waiting = new WaitingSessions();
+    private final TaskRunner tasks = new TaskRunner(this, throttled, waiting);
     private final ShardPort port;
+    private final ShardPublishPort publishPort;
     private final ShardStorage storage;
     private final PlainSubscriptionIndex plain;
     private final GroupOwner groups;
@@ -84,25 +88,27 @@ public final class Shard {
     private long batchTime = -1;
 
     Shard(Node node, int index, long seed) {
-        Ports ports = node.ports();
+        this.shared = node.shared();
+        Ports ports = shared.ports();
         Cluster cluster = node.cluster();
-        Routes routes = node.routes();
+        Routes routes = shared.routes();
         this.node = node;
         this.index = index;
         this.clock = ports.clock();
         this.meter = new Meter(ports.events(), node.tracer());
         this.mailbox = new Mailbox(ports.waker(), index);
-        this.port = new ShardPort(this, node, throttled);
-        this.storage = new ShardStorage(openArchive(ports.store()));
-        this.clusterShard = cluster == null ? null : new ClusterShard(port, cluster);
-        boolean merge = node.settings().protocol().mergeOverlaps();
+        this.port = new ShardPort(this, node, waiting);
+        this.publishPort = new ShardPublishPort(this, node);
+        this.storage = new ShardStorage(openMessageStore(ports.store()));
+        this.clusterShard = cluster == null ? null : cluster.attach(port);
+        boolean merge = shared.settings().protocol().mergeOverlaps();
         this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
-        Dispatcher dispatcher = new Dispatcher(port, meter, node.memory(), seed + index);
-        this.groups = new GroupOwner(port, dispatcher, meter, node.memory());
+        Dispatcher dispatcher = new Dispatcher(port, meter, shared.memory(), seed + index);
+        this.groups = new GroupOwner(port, dispatcher, meter, shared.memory());
         this.sequence = new MessageSequence(index, node.identities(index));
         this.retained =
                 new RetainedWriter(
-                        loop, node.retainedStore(), cluster == null ? null : cluster.retained());
+                        loop, shared.retained(), cluster == null ? null : cluster.retained());
         this.pipeline = newPipeline(dispatcher);
         this.deadLetters = new DeadLetterPublisher(pipeline, meter);
         SessionAuthorization authorization =
@@ -110,32 +116,32 @@ public final class Shard {
         this.lifecycle =
                 new SessionLifecycle(
                         loop,
-                        node.directory(),
-                        new SessionFactory(port, routes, plain, node.sessionMemory()),
+                        shared.directory(),
+                        new SessionFactory(port, routes, plain, shared.sessionMemory()),
                         new WillScheduler(loop, pipeline, authorization),
                         authorization);
         this.connections = newConnections(ports);
     }
 
-    private @Nullable MessageStore openArchive(@Nullable Store store) {
+    private @Nullable MessageStore openMessageStore(@Nullable Store store) {
         return store == null
                 ? null
                 : new MessageStore(
-                        new Journal(store, new JournalHome(), meter.latencies()),
-                        node.numbers(),
+                        new Journal(store, new JournalHost(), meter.latencies()),
+                        shared.numbers(),
                         clock,
-                        port::committed);
+                        publishPort::committed);
     }
 
     private PublishPipeline newPipeline(Dispatcher dispatcher) {
         return new PublishPipeline(
                 loop,
                 sequence,
-                new MatchCache(node.routes()),
+                new MatchCache(shared.routes()),
                 new StreamMatcher(node.streams()),
-                new Admission(dispatcher, node.memory(), storage, port),
-                new Persistence(storage.messageStore(), port, retained),
-                new FanOut(loop, port, plain, dispatcher, clusterShard));
+                new Admission(dispatcher, shared.memory(), storage, publishPort),
+                new Persistence(storage.messageStore(), publishPort, retained),
+                new FanOut(loop, publishPort, plain, dispatcher, clusterShard));
     }
 
     private Connections newConnections(Ports ports) {
@@ -145,16 +151,16 @@ public final class Shard {
                 lifecycle,
                 new ConnectHandler(
                         loop,
-                        node.directory(),
+                        shared.directory(),
                         lifecycle,
                         ports.authenticator(),
                         authorizer,
-                        node.routes()),
+                        shared.routes()),
                 new SubscribeHandler(
                         loop,
-                        node.routes(),
+                        shared.routes(),
                         node.streams(),
-                        node.retainedStore(),
+                        shared.retained(),
                         authorizer,
                         node.cluster()),
                 pipeline,
@@ -174,12 +180,12 @@ public final class Shard {
     /** To be used on this shard's loop. */
     public Explainer explainer() {
         return new Explainer(
-                node.settings(),
+                shared.settings(),
                 lifecycle,
-                node.routes(),
+                shared.routes(),
                 plain,
                 pipeline,
-                node.ports().authorizer());
+                shared.ports().authorizer());
     }
 
     /** Takes a new connection, which has a limited time for its CONNECT. */
@@ -190,7 +196,7 @@ public final class Shard {
     /** Runs a bounded batch of the mailbox, then submits the journal to the store. */
     public void run() {
         meter.latencies().observe(clock.millis());
-        mailbox.run(port::receive);
+        mailbox.run(tasks);
         storage.endTurn();
     }
 
@@ -220,7 +226,7 @@ public final class Shard {
         if (now >= nextMaintenance) {
             nextMaintenance = now + MAINTENANCE_MILLIS;
             groups.tick();
-            port.purge(now);
+            waiting.purge(now);
             if (index == 0) {
                 node.backlogRecovery().tick(now);
                 node.reclaimer().tick();
@@ -235,7 +241,7 @@ public final class Shard {
 
     /** Whether the mailbox is so full that other shards should stop reading their sockets. */
     public boolean isCongested() {
-        return mailbox.exceeds(node.settings().limits().mailbox())
+        return mailbox.exceeds(shared.settings().limits().mailbox())
                 || node.streams().isCongested(index);
     }
 
@@ -251,7 +257,7 @@ public final class Shard {
 
     /** Shutdown, step 2. */
     public void disconnectAll() {
-        node.routes().failures().stop();
+        shared.routes().failures().stop();
         connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
         groups.endRetryDelays();
     }
@@ -381,15 +387,15 @@ public final class Shard {
         new SessionlessPublish(pipeline, throttled, meter, callback).publish(publish, publisher);
     }
 
-    private final class JournalHome implements Journal.Host {
+    private final class JournalHost implements Journal.Host {
         @Override
         public void wake() {
             mailbox.wake();
         }
 
         @Override
-        public void completed(Journal.SubmittedBatch flight) {
-            mailbox.post(new Task.BatchCompleted(flight));
+        public void completed(Journal.SubmittedBatch batch) {
+            mailbox.post(new Task.BatchCompleted(batch));
         }
     }
 
@@ -411,7 +417,7 @@ public final class Shard {
 
         @Override
         public CoreSettings settings() {
-            return node.settings();
+            return shared.settings();
         }
 
         @Override
@@ -441,7 +447,7 @@ public final class Shard {
 
         @Override
         public void catchUp() {
-            mailbox.catchUp(port::receive);
+            mailbox.catchUp(tasks);
         }
     }
 }

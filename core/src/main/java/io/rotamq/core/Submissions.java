@@ -42,7 +42,7 @@ public final class Submissions {
     private void submit(Shard shard, Publish publish, Answer answer) {
         ReasonCode code =
                 ControlCharacterPolicy.refusal(
-                        node.settings(), publish.topic(), publish.properties());
+                        node.shared().settings(), publish.topic(), publish.properties());
         if (code != null) {
             shard.meter()
                     .refusePublish(

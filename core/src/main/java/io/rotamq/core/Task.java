@@ -27,36 +27,36 @@ sealed interface Task {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable KeyLock hold,
-            @Nullable MessageRef keep)
+            @Nullable KeyLock lock,
+            @Nullable MessageRef ref)
             implements Task {}
 
     /** Releases an unused credit that was claimed for a member on this shard. */
     record Unclaim(Member member, long epoch) implements Task {}
 
     /** A message for the backlog of a group that this shard owns. */
-    record Enqueue(Group group, Message message, @Nullable MessageRef keep) implements Task {}
+    record Enqueue(Group group, Message message, @Nullable MessageRef ref) implements Task {}
 
     /** Returns messages that a member did not finish to their group. */
-    record TakeBack(Group group, List<BacklogEntry> messages) implements Task {}
+    record Requeue(Group group, List<BacklogEntry> messages) implements Task {}
 
     /** Dispatches a group's backlog, or cleans up a group that has ended. */
     record Drain(Group group) implements Task {}
 
     /** Resumes a group that was paused until its unfinished messages were returned. */
-    record Returned(Group group) implements Task {}
+    record ResumeDispatch(Group group) implements Task {}
 
     /** Dispatches the messages queued for one member, which has credit again. */
-    record Serve(Member member) implements Task {}
+    record DispatchTo(Member member) implements Task {}
 
     /** Unlocks the routing key of a delivery that has ended. */
-    record Unlock(KeyLock hold) implements Task {}
+    record Unlock(KeyLock lock) implements Task {}
 
     /** Locks the routing key of a delivery that began on another node. */
-    record AdoptLock(KeyLock hold) implements Task {}
+    record AdoptLock(KeyLock lock) implements Task {}
 
     /** Marks a key lock as remote, because its delivery has migrated to another node. */
-    record LockMigrated(KeyLock hold) implements Task {}
+    record LockMigrated(KeyLock lock) implements Task {}
 
     /** Applies changed group rules to a member whose client may be offline. */
     record RulesChanged(Member member) implements Task {}
@@ -65,13 +65,13 @@ sealed interface Task {
     record TakenOver(Session holder, RedeliveryOffer offer) implements Task {}
 
     /** Resumes the publishers that this back-pressure had throttled. */
-    record ResumePublishers(Backpressure brake) implements Task {}
+    record ResumePublishers(Backpressure backpressure) implements Task {}
 
     /** An operator removes a session. */
     record Kick(String clientId) implements Task {}
 
     /** The store has reported the outcome of one of this shard's batches. */
-    record BatchCompleted(Journal.SubmittedBatch flight) implements Task {}
+    record BatchCompleted(Journal.SubmittedBatch batch) implements Task {}
 
     /** Every shard has submitted its records of a message that was published on this shard. */
     record RecordsSubmitted(PendingCommit commit) implements Task {}

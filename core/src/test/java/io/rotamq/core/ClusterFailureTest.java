@@ -225,7 +225,7 @@ class ClusterFailureTest {
         assertThat(second.news()).isEmpty();
         assertThat(world.box("n1").dropped(DropReason.UNCERTAIN)).isEqualTo(1);
         assertThat(world.box("n1").open()).isZero();
-        assertThat(world.box("n1").cluster().liveNodes()).containsExactly("n3");
+        assertThat(world.box("n1").cluster().membership().liveNodes()).containsExactly("n3");
     }
 
     @Test

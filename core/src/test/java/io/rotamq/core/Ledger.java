@@ -51,7 +51,7 @@ final class Ledger {
         simulation.check(message.accepted == 0, "taken twice: %s", message);
         arrives(message);
         message.link = link;
-        for (Group group : simulation.node().routes().match(message.topic).groups()) {
+        for (Group group : simulation.node().shared().routes().match(message.topic).groups()) {
             Obligation obligation = Obligation.to(message, group);
             obligation.firm = simulation.sessions.stream().anyMatch(s -> isFirm(s, group));
             owe(obligation);

@@ -37,7 +37,7 @@ public final class NodeInsight {
     public static List<String> clients(Node node, List<String> all) {
         List<String> there = new ArrayList<>();
         for (String clientId : all) {
-            if (node.directory().shardOf(clientId) >= 0) {
+            if (node.shared().directory().shardOf(clientId) >= 0) {
                 there.add(clientId);
             }
         }
@@ -54,7 +54,7 @@ public final class NodeInsight {
 
     /** The last change of a topic's retained message that a node knows; null for none. */
     public static Frame.@Nullable Retained retained(Node node, String topic) {
-        return node.retainedStore().latest(topic);
+        return node.shared().retained().latest(topic);
     }
 
     /** Whether no session is on its way from or to a node. */
@@ -70,7 +70,7 @@ public final class NodeInsight {
 
     /** To how many other nodes a message goes for plain subscribers. */
     public static int peers(Node node, String topic) {
-        return Long.bitCount(node.routes().match(TopicName.of(topic)).peers());
+        return Long.bitCount(node.shared().routes().match(TopicName.of(topic)).peers());
     }
 
     /** The group as a node knows it; null if it knows no member. */
@@ -92,14 +92,14 @@ public final class NodeInsight {
     }
 
     public static SessionDirectory directory(Node node) {
-        return node.directory();
+        return node.shared().directory();
     }
 
     public static RetainedStore retainedStore(Node node) {
-        return node.retainedStore();
+        return node.shared().retained();
     }
 
     public static MemoryBudget memory(Node node) {
-        return node.memory();
+        return node.shared().memory();
     }
 }

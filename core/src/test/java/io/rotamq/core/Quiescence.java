@@ -336,7 +336,7 @@ final class Quiescence {
         }
         for (String topic : new String[] {"t/0", "t/1", "t/1/x", "w/x"}) {
             simulation.check(
-                    node().routes().match(TopicName.of(topic)).isEmpty(),
+                    node().shared().routes().match(TopicName.of(topic)).isEmpty(),
                     "routes left for %s",
                     topic);
         }

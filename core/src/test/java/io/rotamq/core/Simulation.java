@@ -335,7 +335,7 @@ final class Simulation {
     void interleave() {
         if (!frames.isEmpty()
                 && frames.size() < DEPTH
-                && !Thread.holdsLock(node().retainedStore())
+                && !Thread.holdsLock(node().shared().retained())
                 && random.nextInt(100) < scenario.interleave()) {
             serverWork();
         }

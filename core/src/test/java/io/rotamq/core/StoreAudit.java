@@ -137,8 +137,7 @@ final class StoreAudit {
             simulation.check(
                     record != null
                             && record.expiry() == core.expiryInterval()
-                            && (record.offlineSince() == SessionRecord.CONNECTED)
-                                    == core.isOnline(),
+                            && (record.offlineSince() == SessionRecord.CONNECTED) == core.isOnline(),
                     "%s is stored as %s",
                     session,
                     record);
@@ -168,7 +167,7 @@ final class StoreAudit {
         return record.offlineSince() != SessionRecord.CONNECTED
                 && record.expiry() != Session.NEVER
                 && record.offlineSince() + record.expiry() * 1_000
-                        < node.ports().clock().wallMillis();
+                        < node.shared().ports().clock().wallMillis();
     }
 
     /** What is finished is not there any more. */

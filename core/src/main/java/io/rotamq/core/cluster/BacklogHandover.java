@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Group;
@@ -21,7 +20,7 @@ final class BacklogHandover {
     private static final long STALL_MILLIS = 1_000;
 
     private final LocalShard shard;
-    private final Cluster cluster;
+    private final Membership membership;
     private final RemoteDeliveries deliveries;
 
     /** Groups that dispatch nothing until their messages in flight are answered, to keep order. */
@@ -32,18 +31,18 @@ final class BacklogHandover {
     /** The smallest backlog seen for a group, and when it was reached. */
     private record Progress(long pending, long since) {}
 
-    BacklogHandover(LocalShard shard, Cluster cluster, RemoteDeliveries deliveries) {
+    BacklogHandover(LocalShard shard, Membership membership, RemoteDeliveries deliveries) {
         this.shard = shard;
-        this.cluster = cluster;
+        this.membership = membership;
         this.deliveries = deliveries;
     }
 
     /** Advances the handover; true when no message is left that another node could take. */
     boolean proceed() {
-        List<String> successors = cluster.successors();
+        List<String> successors = membership.successors();
         List<Group> waiting = shard.groups().groupsWithBacklog();
         if (successors.isEmpty()) {
-            return waiting.isEmpty() || cluster.isLast();
+            return waiting.isEmpty() || membership.isLast();
         }
         for (Group group : waiting) {
             String target = group.keyOwnerNode();
@@ -57,7 +56,7 @@ final class BacklogHandover {
             if (!deliveries.hasInFlight(group)) {
                 paused.remove(group);
                 progress.remove(group);
-                redirect(group, cluster.known(nextSuccessor(group, successors)));
+                redirect(group, membership.peer(nextSuccessor(group, successors)));
             }
         }
         return waiting.isEmpty();

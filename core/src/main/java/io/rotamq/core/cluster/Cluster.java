@@ -1,329 +1,252 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.adoption.PersistentRoutes;
+import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Change;
-import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in its cluster: hears the registry and the link, and tells the shards. The
- * registry's thread changes the index and with it routes and groups, which are made for that; the
- * link's threads post what they bring to the shard that it concerns.
+ * Composes a node's cluster components and connects them to the registry and the link. Registry
+ * changes update routes and groups directly, on the registry's thread. Frames are posted from the
+ * link's threads to the {@link ClusterShard} that handles them.
  */
 public final class Cluster {
-    /** Other nodes that one can have messages for plain subscribers go to. */
+    /** The most peers whose plain subscribers a node can forward to. */
     public static final int MOST_PEERS = Peers.SLOTS;
 
     private final ClusterPorts ports;
     private final Channels channels;
     private final LocalNode node;
+    private final ClusterShard[] shards;
     private final Peers peers = new Peers();
+    private final Membership membership;
+    private final PersistentRoutes persistentRoutes;
     private final RemoteRoutes remoteRoutes;
     private final MembershipIndex index;
+    private final RegistryAnnouncer announcer;
+    private final RegistryWatcher watcher;
     private final ReplicatedNodes replicated;
-    final PersistentRoutes persistentRoutes;
-    private final RegistryAnnouncer announcements;
     private final RetainedReplication retained;
     private @Nullable SessionListener sessionListener;
-    private @Nullable OwnerListener ownerListener;
-    private RecordListener ruleListener = RecordListener.NONE;
-    private RecordListener streamListener = RecordListener.NONE;
 
-    /** Of the first shard. */
+    /** Confined to the first shard. */
     private long nextProbe;
-
-    /** Whether the registry told of the others yet. */
-    private volatile boolean heard;
-
-    private volatile @Nullable String outdated = "nothing was heard yet";
-
-    /** Of the registry, as far as routes and groups obey it. */
-    private volatile long appliedRevision;
-
-    /** Whether the node is being stopped. */
-    private volatile boolean leaving;
 
     public Cluster(ClusterPorts ports, LocalNode node) {
         this.ports = ports;
         this.channels = new Channels(ports.link());
         this.node = node;
-        this.leaving = !ports.adopter().isEmpty();
+        this.shards = new ClusterShard[node.shards()];
+        this.membership = new Membership(ports.node(), !ports.adopter().isEmpty(), peers);
         this.persistentRoutes = new PersistentRoutes(ports.incarnation());
         this.remoteRoutes =
                 new RemoteRoutes(node, peers, ports.link(), persistentRoutes, this::peerLost);
-        this.index =
-                new MembershipIndex(
-                        ports,
-                        peers,
-                        remoteRoutes,
-                        new PlaceholderMembers(node, ports, this::sessionExists));
-        this.announcements =
+        long grace = ports.settings().peerWait();
+        PlaceholderMembers placeholders =
+                new PlaceholderMembers(node, ports.registry(), grace, this::sessionExists);
+        this.index = new MembershipIndex(ports.node(), grace, peers, remoteRoutes, placeholders);
+        this.announcer =
                 new RegistryAnnouncer(
                         ports.node(), ports.registry(), ports.settings().replicated());
-        this.replicated = new ReplicatedNodes(this, node, peers, announcements);
-        node.routes().keyOwnerResolver(this::attend);
+        this.watcher = new RegistryWatcher(this, index, announcer);
+        this.replicated = new ReplicatedNodes(this, node, peers, announcer);
+        node.routes().keyOwnerResolver(this::manageKeyQueues);
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
     }
 
-    /** Who takes frames about sessions; before {@link #start}. */
+    /** Creates the cluster part of a shard. Called once for each shard, before any of them runs. */
+    public ClusterShard attach(LocalShard shard) {
+        ClusterShard attached = new ClusterShard(shard, node, this);
+        shards[shard.index()] = attached;
+        return attached;
+    }
+
+    /** Sets the listener for session migration frames; before {@link #start}. */
     public void sessionListener(SessionListener listener) {
         sessionListener = listener;
     }
 
-    /** Who hears of owners of sessions; before {@link #start}. */
+    /** Sets the listener for the sessions' owner records; before {@link #start}. */
     public void ownerListener(OwnerListener listener) {
-        ownerListener = listener;
+        watcher.ownerListener = listener;
     }
 
-    /** Who hears of rules of groups; before {@link #start}. */
+    /** Sets the listener for the records of group rules; before {@link #start}. */
     public void ruleListener(RecordListener listener) {
-        ruleListener = listener;
+        watcher.ruleListener = listener;
     }
 
     /** Gives streams every entry and change of the registry; before {@link #start}. */
     public void streamListener(RecordListener listener) {
-        streamListener = listener;
+        watcher.streamListener = listener;
     }
 
     /**
-     * Who is told, on the registry's thread, of a node that is one too many; before {@link #start}.
+     * Sets the listener for peers that exceed {@link #MOST_PEERS}; before {@link #start}. It is
+     * called on the registry's thread.
      */
     public void beyond(Consumer<String> listener) {
         remoteRoutes.onSlotsExhausted(listener);
     }
 
-    /** Listens to the others, and tells them that this node is there. */
+    /** Starts listening to the link and the registry, and registers this node. */
     public void start() {
         ports.link().listen(new FrameDispatcher(this, node, index, remoteRoutes, sessionListener));
-        ports.registry().watch(new Watching());
-        announcements.start(ports.record());
+        ports.registry().watch(watcher);
+        announcer.start(ports.record());
     }
 
     public ClusterPorts ports() {
         return ports;
     }
 
-    public ReplicatedNodes replicated() {
-        return replicated;
-    }
-
     public ClusterSettings settings() {
         return ports.settings();
     }
 
-    /** Whom to tell of subscriptions; any shard. */
-    public Announcer announcer() {
-        return announcements;
+    public Channels channels() {
+        return channels;
     }
 
-    /**
-     * Runs an action, on a thread of the registry, once other nodes can know of these subscriptions
-     * of a client; false if they can already, and it is not run.
-     */
-    public boolean await(
-            String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
-        return announcements.await(clientId, subscriptions, action);
+    public Membership membership() {
+        return membership;
     }
 
-    /** Why the registry refuses to record a subscription; null if it has, or may yet. */
-    public @Nullable String refusal(String clientId, SubscriptionFilter filter) {
-        return announcements.refusal(clientId, filter);
-    }
-
-    private boolean sessionExists(RegistryKey.OfMember member) {
-        return replicated.contains(member.node())
-                || (ownerListener != null
-                        && member.node().equals(ownerListener.ownerNode(member.clientId())));
-    }
-
-    /** Whether there is another process of that name that registered itself. */
-    public boolean isLive(String name) {
-        Peer peer = peers.find(name);
-        return peer != null && peer.isLive();
-    }
-
-    /** Whether there is a stream to it. */
-    public boolean isReachable(String name) {
-        Peer peer = peers.find(name);
-        return peer != null && peer.isReachable();
-    }
-
-    /** Whether there was no stream yet to that process, or nothing is known of any. */
-    public boolean isExpected(String name) {
-        Peer peer = peers.find(name);
-        return peer == null ? !heard : peer.isExpected();
-    }
-
-    /** The process of it that a stream led to last; 0 if none did. */
-    public long process(String name) {
-        Peer peer = peers.find(name);
-        return peer == null ? 0 : peer.incarnation();
-    }
-
-    /** A number that changes whenever the stream to a node comes or goes. */
-    public long stream(String name) {
-        Peer peer = peers.find(name);
-        return peer == null ? 0 : peer.stream.get();
-    }
-
-    /** The other nodes that are registered, by name. */
-    public List<String> liveNodes() {
-        return peers.all().stream().filter(Peer::isLive).map(Peer::name).sorted().toList();
-    }
-
-    /** The revision by which the registry has all that this node is known to have announced. */
-    public long announcedRevision() {
-        return announcements.revision();
-    }
-
-    /** Whether routes and groups obey that revision of the registry. */
-    public boolean hasApplied(long revision) {
-        return appliedRevision >= revision;
-    }
-
-    /** The latest revision that routes and groups reflect. */
-    public long revision() {
-        return appliedRevision;
-    }
-
-    /**
-     * Tells the identity of the latest message for plain subscribers of each series of each peer.
-     */
-    public void forEachLatest(LongConsumer sink) {
-        peers.all().forEach(peer -> peer.received.forEachLatest(sink));
-    }
-
-    /** The other nodes that can take over what this one has, by name. */
-    public List<String> successors() {
-        return stayingNodes().stream().filter(this::isReachable).toList();
-    }
-
-    /** Whether the registry has told of the others yet. */
-    public boolean hasHeard() {
-        return heard;
-    }
-
-    /** Whether what is known of the others may be old. */
-    public boolean isOutdated() {
-        return outdated != null;
-    }
-
-    /** How it is now; any thread. */
-    public ClusterSnapshot snapshot() {
-        return new ClusterSnapshot(
-                ports.node(),
-                ports.incarnation(),
-                peers.snapshot(),
-                index.size(),
-                announcements.size(),
-                announcements.unconfirmed(),
-                announcements.writes(),
-                outdated);
-    }
-
-    /** This node and the others, by name, but for those that are being stopped. */
-    List<String> stayingNodes() {
-        List<String> names = new ArrayList<>();
-        for (Peer peer : peers.all()) {
-            if (peer.isStaying()) {
-                names.add(peer.name());
-            }
-        }
-        if (!leaving) {
-            names.add(ports.node());
-        }
-        Collections.sort(names);
-        return names;
-    }
-
-    /** The node that is to keep the lanes of a group; null if it is not known yet. */
-    @Nullable String keeper(String group) {
-        if (!heard) {
-            return null;
-        }
-        List<String> candidates = stayingNodes();
-        return candidates.isEmpty() ? ports.node() : RendezvousHash.owner(group, candidates);
-    }
-
-    Peer known(String node) {
-        return peers.get(node);
-    }
-
-    /** The other nodes that are registered. */
-    List<Peer> live() {
-        return peers.all().stream().filter(Peer::isLive).toList();
-    }
-
-    /** The node is being stopped: others see to what it saw to. */
-    void leave() {
-        if (!leaving) {
-            leaving = true;
-            tellLeaving();
-            onEveryShard(crossing -> crossing.keyQueues().reassignAll(false));
-        }
-    }
-
-    /** Whether no other node is there to stay, reachable just now or not. */
-    public boolean isLast() {
-        return peers.all().stream().noneMatch(Peer::isStaying);
-    }
-
-    boolean isLeaving() {
-        return leaving;
-    }
-
-    /** Again and again, for nobody answers it. */
-    private void tellLeaving() {
-        Frame word = new Frame.Leaving(ports.incarnation());
-        live().forEach(peer -> ports.link().send(peer.name(), word));
-    }
-
-    /** Does something on a shard after all that was under way on any shard when this was called. */
-    void afterAll(int shard, Runnable action) {
-        AtomicInteger left = new AtomicInteger(node.shards());
-        onEveryShard(
-                crossing -> {
-                    if (left.decrementAndGet() == 0) {
-                        node.execute(shard, action);
-                    }
-                });
-    }
-
-    /** The node with that bit in routes. */
-    @Nullable Peer peer(int slot) {
-        return peers.slot(slot);
+    public ReplicatedNodes replicated() {
+        return replicated;
     }
 
     public RetainedReplication retained() {
         return retained;
     }
 
-    /** On the first shard, from time to time. */
-    void tick(long now) {
-        if (leaving) {
-            tellLeaving();
+    /** Writes this node's subscriptions to the registry; any shard. */
+    public Announcer announcer() {
+        return announcer;
+    }
+
+    /**
+     * Runs an action on the registry's thread once the registry has confirmed these subscriptions
+     * of a client. Returns false, without running it, if it already has.
+     */
+    public boolean await(
+            String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
+        return announcer.await(clientId, subscriptions, action);
+    }
+
+    /** Why the registry refuses to record a subscription; null if it is recorded or pending. */
+    public @Nullable String refusal(String clientId, SubscriptionFilter filter) {
+        return announcer.refusal(clientId, filter);
+    }
+
+    /** The registry revision that includes all of this node's confirmed records. */
+    public long announcedRevision() {
+        return announcer.revision();
+    }
+
+    /** As {@link Membership#isLive}. */
+    public boolean isLive(String name) {
+        return membership.isLive(name);
+    }
+
+    /** Whether the registry's first snapshot has been applied. */
+    public boolean hasHeard() {
+        return membership.hasSnapshot();
+    }
+
+    /** As {@link Membership#isOutdated}. */
+    public boolean isOutdated() {
+        return membership.isOutdated();
+    }
+
+    /** Passes the id of the latest plain message of each series that was received from a peer. */
+    public void forEachLatest(LongConsumer sink) {
+        peers.all().forEach(peer -> peer.received().forEachLatest(sink));
+    }
+
+    /** The current state, for operators; any thread. */
+    public ClusterSnapshot snapshot() {
+        return new ClusterSnapshot(
+                ports.node(),
+                ports.incarnation(),
+                peerSnapshots(),
+                index.size(),
+                announcer.size(),
+                announcer.unconfirmed(),
+                announcer.writes(),
+                membership.outdated());
+    }
+
+    /** The registered peers, sorted by name. */
+    private List<PeerSnapshot> peerSnapshots() {
+        List<PeerSnapshot> others = new ArrayList<>();
+        for (Peer peer : peers.all()) {
+            NodeRecord record = peer.record();
+            if (record != null) {
+                others.add(
+                        new PeerSnapshot(
+                                peer.name(),
+                                record,
+                                peer.isReachable(),
+                                peer.isSilent(),
+                                peer.lacksSlot(),
+                                peer.members().size()));
+            }
         }
-        announcements.tick(now);
-        index.tick(now, !heard || isOutdated());
-        ruleListener.tick(now);
+        others.sort(Comparator.comparing(PeerSnapshot::node));
+        return others;
+    }
+
+    ClusterShard shard(int shard) {
+        return shards[shard];
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    PersistentRoutes persistentRoutes() {
+        return persistentRoutes;
+    }
+
+    /** Announces a graceful shutdown, so that other nodes take over this node's key queues. */
+    void leave() {
+        if (!membership.isLeaving()) {
+            membership.markLeaving();
+            sendLeaving();
+            reassignKeyQueues(false);
+        }
+    }
+
+    /** Repeated on every tick, because the frame is not answered. */
+    private void sendLeaving() {
+        Frame leaving = new Frame.Leaving(ports.incarnation());
+        membership.live().forEach(peer -> ports.link().send(peer.name(), leaving));
+    }
+
+    /** Periodic work, on the first shard. */
+    void tick(long now) {
+        if (membership.isLeaving()) {
+            sendLeaving();
+        }
+        announcer.tick(now);
+        index.tick(now, !membership.hasSnapshot() || isOutdated());
+        watcher.ruleListener.tick(now);
         peers.all().forEach(peer -> peer.retryAnswers(ports.link()));
         peers.all().forEach(remoteRoutes::resume);
         if (now >= nextProbe) {
@@ -333,20 +256,31 @@ public final class Cluster {
     }
 
     void onEveryShard(Consumer<ClusterShard> action) {
-        for (int i = 0; i < node.shards(); i++) {
-            ClusterShard crossing = node.crossing(i);
-            node.execute(i, () -> action.accept(crossing));
+        for (int i = 0; i < shards.length; i++) {
+            ClusterShard shard = shards[i];
+            node.execute(i, () -> action.accept(shard));
         }
     }
 
+    /** As {@link KeyQueueOwnership#reassignAll}, on every shard. */
+    void reassignKeyQueues(boolean reacquire) {
+        onEveryShard(shard -> shard.keyQueues().reassignAll(reacquire));
+    }
+
     /** Any thread. */
-    private void attend(Group group) {
-        ClusterShard crossing = node.crossing(group.owner());
-        node.execute(group.owner(), () -> crossing.keyQueues().manage(group));
+    private void manageKeyQueues(Group group) {
+        ClusterShard shard = shards[group.owner()];
+        node.execute(group.owner(), () -> shard.keyQueues().manage(group));
+    }
+
+    private boolean sessionExists(RegistryKey.OfMember member) {
+        OwnerListener owners = watcher.ownerListener;
+        return replicated.contains(member.node())
+                || (owners != null && member.node().equals(owners.ownerNode(member.clientId())));
     }
 
     private void peerLost(Peer peer) {
-        onEveryShard(crossing -> crossing.peerLost(peer));
+        onEveryShard(shard -> shard.peerLost(peer));
         if (sessionListener != null) {
             sessionListener.peerLost(peer.name());
         }
@@ -355,7 +289,7 @@ public final class Cluster {
     private final class RetainedHost implements RetainedReplication.Host {
         @Override
         public void forEachLivePeer(Consumer<String> action) {
-            live().forEach(peer -> action.accept(peer.name()));
+            membership.live().forEach(peer -> action.accept(peer.name()));
         }
 
         @Override
@@ -365,104 +299,24 @@ public final class Cluster {
 
         @Override
         public void afterAllShards(Runnable action) {
-            afterAll(0, action);
-        }
-    }
-
-    /** Hears the registry, on its thread. */
-    private final class Watching implements Registry.Watcher {
-        @Override
-        public void snapshot(List<Entry> entries, long revision) {
-            outdated = null;
-            index.snapshot(entries, revision < appliedRevision);
-            if (revision < appliedRevision) {
-                onEveryShard(ClusterShard::registryWiped);
-            }
-            streamListener.snapshot(entries, revision);
-            appliedRevision = revision;
-
-            List<Entry> own = new ArrayList<>();
-            List<Entry> owners = new ArrayList<>();
-            List<Entry> rules = new ArrayList<>();
-            for (Entry entry : entries) {
-                RegistryKey key = RegistryKey.parse(entry.key());
-                if (key instanceof RegistryKey.OfOwner) {
-                    owners.add(entry);
-                } else if (isOfRules(key)) {
-                    rules.add(entry);
-                } else if (ports.node().equals(MembershipIndex.node(key))) {
-                    own.add(entry);
-                }
-            }
-            announcements.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
-            if (ownerListener != null) {
-                ownerListener.snapshot(owners, revision);
-            }
-            ruleListener.snapshot(rules, revision);
-            heard = true;
-            onEveryShard(crossing -> crossing.keyQueues().reassignAll(false));
-        }
-
-        private static boolean isOfRules(@Nullable RegistryKey key) {
-            return key instanceof RegistryKey.OfRule || key instanceof RegistryKey.OfRules;
-        }
-
-        @Override
-        public void changed(List<Change> changes, long revision) {
-            index.changed(changes);
-            streamListener.changed(changes, revision);
-            appliedRevision = revision;
-            List<Change> rules = new ArrayList<>(0);
-            for (Change change : changes) {
-                RegistryKey key = RegistryKey.parse(change.key());
-                if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
-                    ownerListener.changed(change, revision);
-                } else if (isOfRules(key)) {
-                    rules.add(change);
-                } else if (change instanceof Change.Removed
-                        && ports.node().equals(MembershipIndex.node(key))) {
-                    announcements.removed(change.key(), revision);
-                } else if (change instanceof Change.Written(Entry entry)
-                        && ports.node().equals(MembershipIndex.node(key))) {
-                    Member member = announcements.observed(entry);
-                    if (member != null) {
-                        RemoteRoutes.memberAgeChanged(member);
-                    }
-                }
-            }
-            if (!rules.isEmpty()) {
-                ruleListener.changed(rules, revision);
-            }
-        }
-
-        @Override
-        public void outdated(String reason) {
-            outdated = reason;
-        }
-
-        @Override
-        public void leaseLost() {
-            announcements.leaseLost();
-            // Others may have taken over meanwhile.
-            onEveryShard(crossing -> crossing.keyQueues().reassignAll(true));
+            node.afterAllShards(0, action);
         }
     }
 
     /**
-     * Takes part in the moves of sessions between nodes. Called by the threads of the link, one at
-     * a time for each peer; must not wait.
+     * Receives the frames of session migration. Called on one link thread at a time for each peer;
+     * must not block.
      */
     public interface SessionListener {
-        /** A frame that is about the session of a client. */
         void received(String from, Frame frame);
 
-        /** The node is not there any more: what was asked of it is never answered. */
+        /** The node has lost its registration, and will not answer pending requests. */
         void peerLost(String node);
     }
 
-    /** Hears what the registry says of the owners of sessions; on the registry's thread. */
+    /** Receives the owner records of sessions, on the registry's thread. */
     public interface OwnerListener {
-        /** All there are; replaces all that was told before. */
+        /** Replaces all records that were reported before. */
         void snapshot(List<Registry.Entry> owners, long revision);
 
         void changed(Registry.Change change, long revision);
@@ -473,20 +327,22 @@ public final class Cluster {
         }
     }
 
-    /** Hears what the registry says of rules of share groups; on the registry's thread. */
+    /** Receives registry records, on the registry's thread. */
     public interface RecordListener {
         RecordListener NONE = new RecordListener() {};
 
-        /** All there are; replaces all that was told before. */
-        default void snapshot(List<Registry.Entry> rules, long revision) {}
+        /** Replaces all records that were reported before. */
+        default void snapshot(List<Registry.Entry> records, long revision) {}
 
         default void changed(List<Registry.Change> changes, long revision) {}
 
-        /** On the first shard, from time to time. */
+        /** Periodic work, on the first shard; called for the rule listener only. */
         default void tick(long now) {}
     }
 
-    public Channels channels() {
-        return channels;
-    }
+    /**
+     * @deprecated use {@link RecordListener}
+     */
+    @Deprecated
+    public interface RuleFacts extends RecordListener {}
 }

@@ -33,6 +33,10 @@ public record ClusterSettings(
         this(answerTimeout, ackWait, peerWait, agreementWait, takeoverWait, peerBytes, false);
     }
 
+    ForwardSettings forwarding() {
+        return new ForwardSettings(answerTimeout, peerWait, peerBytes, replicated);
+    }
+
     public ClusterSettings withReplication() {
         return new ClusterSettings(
                 answerTimeout, ackWait, peerWait, agreementWait, takeoverWait, peerBytes, true);

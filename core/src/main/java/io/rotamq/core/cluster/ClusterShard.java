@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -39,13 +38,14 @@ public final class ClusterShard {
     private long nextRefresh;
     private boolean wasHandedOver;
 
-    public ClusterShard(LocalShard shard, Cluster cluster) {
+    ClusterShard(LocalShard shard, LocalNode node, Cluster cluster) {
         this.shard = shard;
         this.cluster = cluster;
         ClusterPorts ports = cluster.ports();
-        ClusterSettings settings = ports.settings();
+        ForwardSettings settings = ports.settings().forwarding();
+        Membership membership = cluster.membership();
         RequestIds ids = new RequestIds(ports.incarnation(), shard.index());
-        this.remoteAcks = new PendingRemoteAcks(shard.meter(), settings.ackWait());
+        this.remoteAcks = new PendingRemoteAcks(shard.meter(), ports.settings().ackWait());
         this.deliveries =
                 new RemoteDeliveries(
                         shard,
@@ -57,9 +57,19 @@ public final class ClusterShard {
         this.plainForwarder = new PlainForwarder(shard, ports.link(), ids, remoteAcks, settings);
         this.credits = new CreditUpdates(shard, ports.link());
         this.receiver = new ForwardReceiver(shard, ports.link(), credits);
-        this.keyQueues = new KeyQueueOwnership(shard, cluster, deliveries, receiver);
-        this.backlogHandover = new BacklogHandover(shard, cluster, deliveries);
-        this.flushBarriers = new FlushBarriers(shard, cluster);
+        this.keyQueues =
+                new KeyQueueOwnership(
+                        shard,
+                        node,
+                        membership,
+                        ports.link(),
+                        cluster.replicated()::isRecovering,
+                        deliveries,
+                        receiver);
+        this.backlogHandover = new BacklogHandover(shard, membership, deliveries);
+        RequestIds flushIds = new RequestIds(ports.incarnation(), shard.index());
+        this.flushBarriers =
+                new FlushBarriers(shard, node, membership, ports.link(), flushIds, settings);
     }
 
     /** Starts tracking the copies of a publish that are sent to other nodes. */
@@ -73,13 +83,15 @@ public final class ClusterShard {
     }
 
     /** Sends a message once to each node in the bit set, for its plain subscribers. */
-    public void plain(long peers, Message message) {
+    public void forwardPlain(long peers, Message message) {
         long stored = message.stored() == null ? 0 : storedCopies(peers, message);
         for (long rest = peers; rest != 0; rest &= rest - 1) {
-            Peer peer = cluster.peer(Long.numberOfTrailingZeros(rest));
+            Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
             if (peer != null) {
                 plainForwarder.send(
-                        peer, message, peer.replicated && (stored & Long.lowestOneBit(rest)) != 0);
+                        peer,
+                        message,
+                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0);
             }
         }
     }
@@ -88,13 +100,13 @@ public final class ClusterShard {
     public long storedCopies(long peers, Message message) {
         return peers == 0 || message.qos() == 0 || !cluster.settings().replicated()
                 ? 0
-                : peers & cluster.persistentRoutes.match(message.topic(), persistentPeers);
+                : peers & cluster.persistentRoutes().match(message.topic(), persistentPeers);
     }
 
     /** Whether the queue of stored copies for one of these nodes is full. */
     public boolean isFull(long peers) {
         for (long rest = peers; rest != 0; rest &= rest - 1) {
-            Peer peer = cluster.peer(Long.numberOfTrailingZeros(rest));
+            Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
             if (peer != null && plainForwarder.isFull(peer)) {
                 return true;
             }
@@ -119,8 +131,8 @@ public final class ClusterShard {
         return cluster.replicated().retire(shard.index(), confirmed);
     }
 
-    void restoreForward(Peer peer, Message message, MessageRef keep) {
-        plainForwarder.restore(peer, message, keep);
+    void restoreForward(Peer peer, Message message, MessageRef ref) {
+        plainForwarder.restore(peer, message, ref);
     }
 
     boolean isDoneWith(Peer peer) {
@@ -139,9 +151,9 @@ public final class ClusterShard {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable KeyLock hold,
-            @Nullable MessageRef keep) {
-        deliveries.send(member, grant, message, epoch, hold, keep);
+            @Nullable KeyLock lock,
+            @Nullable MessageRef ref) {
+        deliveries.send(member, grant, message, epoch, lock, ref);
     }
 
     /** Releases an unused credit that was claimed for a member on another node. */
@@ -224,7 +236,7 @@ public final class ClusterShard {
         receiver.receiveDirected(peer, frame);
     }
 
-    void plain(Peer peer, Frame.Plain frame) {
+    void receivePlain(Peer peer, Frame.Plain frame) {
         receiver.receivePlain(peer, frame);
     }
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.cluster.RemoteSession.Effect;
 import io.rotamq.core.durable.MessageRef;
@@ -104,13 +103,13 @@ final class DeliveryOutcomes {
     /** Returns the message before the credit, so that an ordered group cannot overtake it. */
     void redispatch(ToMember delivery) {
         Group group = delivery.member.group();
-        MessageStore archive = shard.messageStore();
-        if (archive != null && delivery.keep != null && delivery.qos == 2) {
-            archive.markUnsent(delivery.keep);
+        MessageStore messageStore = shard.messageStore();
+        if (messageStore != null && delivery.ref != null && delivery.qos == 2) {
+            messageStore.markUnsent(delivery.ref);
             eraseForward(delivery);
         }
-        shard.takeBackLater(
-                group, new BacklogEntry(delivery.message, null, delivery.hold, delivery.keep));
+        shard.requeueLater(
+                group, new BacklogEntry(delivery.message, null, delivery.lock, delivery.ref));
         returning.add(delivery);
         shard.later(returning::remove);
         if (delivery.session.isKeyQueues()) {
@@ -145,10 +144,10 @@ final class DeliveryOutcomes {
     }
 
     private void eraseForward(ToMember delivery) {
-        MessageStore archive = shard.messageStore();
-        if (archive != null && delivery.forward != null && delivery.keep != null) {
-            archive.deleteRecord(
-                    MessageRef.backlog(delivery.keep.stored(), delivery.forward.text()));
+        MessageStore messageStore = shard.messageStore();
+        if (messageStore != null && delivery.forward != null && delivery.ref != null) {
+            messageStore.deleteRecord(
+                    MessageRef.backlog(delivery.ref.stored(), delivery.forward.text()));
         }
     }
 
@@ -156,11 +155,11 @@ final class DeliveryOutcomes {
         delivery.releaseAck();
         if (delivery.keepsKeyLocked()) {
             eraseForward(delivery);
-            shard.drop(delivery.keep);
+            shard.drop(delivery.ref);
             return;
         }
-        if (delivery.hold != null) {
-            shard.groups().keyLocks().returnedToOwner(delivery.hold);
+        if (delivery.lock != null) {
+            shard.groups().keyLocks().returnedToOwner(delivery.lock);
         }
         finish(delivery);
     }
@@ -181,9 +180,9 @@ final class DeliveryOutcomes {
     /** This node is no longer responsible for the message. */
     private void finish(ToMember delivery) {
         eraseForward(delivery);
-        shard.drop(delivery.keep);
-        if (delivery.hold != null) {
-            shard.unlock(delivery.hold);
+        shard.drop(delivery.ref);
+        if (delivery.lock != null) {
+            shard.unlock(delivery.lock);
         }
         if (delivery.session.isKeyQueues()) {
             ordering.remove(delivery.member.group());

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
 import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import java.util.ArrayDeque;
@@ -20,7 +20,10 @@ final class FlushBarriers {
     private static final long RETRY_MILLIS = 50;
 
     private final LocalShard shard;
-    private final Cluster cluster;
+    private final LocalNode node;
+    private final Membership membership;
+    private final Link link;
+    private final ForwardSettings settings;
     private final RequestIds ids;
     private final Deque<Barrier> barriers = new ArrayDeque<>(0);
 
@@ -31,10 +34,19 @@ final class FlushBarriers {
 
     private record Barrier(Frame.Flush request, long deadline, Runnable done) {}
 
-    FlushBarriers(LocalShard shard, Cluster cluster) {
+    FlushBarriers(
+            LocalShard shard,
+            LocalNode node,
+            Membership membership,
+            Link link,
+            RequestIds ids,
+            ForwardSettings settings) {
         this.shard = shard;
-        this.cluster = cluster;
-        this.ids = new RequestIds(cluster.ports().incarnation(), shard.index());
+        this.node = node;
+        this.membership = membership;
+        this.link = link;
+        this.settings = settings;
+        this.ids = ids;
     }
 
     /**
@@ -50,9 +62,7 @@ final class FlushBarriers {
         barriers.add(
                 new Barrier(
                         new Frame.Flush(ids.next(), wanted),
-                        cluster.settings().replicated()
-                                ? Long.MAX_VALUE
-                                : shard.now() + cluster.settings().peerWait(),
+                        settings.replicated() ? Long.MAX_VALUE : shard.now() + settings.peerWait(),
                         done));
         tick(shard.now());
     }
@@ -93,26 +103,24 @@ final class FlushBarriers {
     }
 
     private void send(Frame.Flush request) {
-        unansweredPeers(request).forEach(peer -> cluster.ports().link().send(peer.name(), request));
+        unansweredPeers(request).forEach(peer -> link.send(peer.name(), request));
     }
 
     private List<Peer> unansweredPeers(Frame.Flush request) {
-        return (cluster.settings().replicated()
-                        ? cluster.replicated().liveOrLost()
-                        : cluster.live())
+        return (settings.replicated() ? membership.liveOrLost() : membership.live())
                 .stream().filter(peer -> answers.getOrDefault(peer, 0L) < request.id()).toList();
     }
 
     private void completeReady() {
         for (Barrier first = barriers.peek(); first != null; first = barriers.peek()) {
-            if (!cluster.hasApplied(first.request().revision())
+            if (!membership.hasApplied(first.request().revision())
                     || !unansweredPeers(first.request()).isEmpty()) {
                 if (shard.now() < first.deadline()) {
                     return;
                 }
                 shard.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
             }
-            cluster.afterAll(shard.index(), barriers.remove().done());
+            node.afterAllShards(shard.index(), barriers.remove().done());
         }
     }
 }

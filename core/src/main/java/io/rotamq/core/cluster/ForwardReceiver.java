@@ -1,7 +1,6 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.CreditUpdates.PeerCredit;
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -84,7 +83,7 @@ final class ForwardReceiver {
 
                     @Override
                     public void failed() {
-                        if (peer.replicated && shard.receipts() != null) {
+                        if (peer.isReplicated() && shard.receipts() != null) {
                             // The sender keeps its copy, and refuses publishes once it has too
                             // many.
                             unstorable.add(() -> deliver(peer, frame));
@@ -229,19 +228,19 @@ final class ForwardReceiver {
                         frame.group(),
                         frame.member());
         Member member = credit.member;
-        MessageStore archive = shard.messageStore();
+        MessageStore messageStore = shard.messageStore();
         long since = shard.written();
-        MessageRef keep =
-                archive != null
+        MessageRef ref =
+                messageStore != null
                                 && grant.qosOf(message) > 0
                                 && (frame.stored() || member.group().isDurable())
-                        ? archive.storeForGroup(message, member.group())
+                        ? messageStore.storeForGroup(message, member.group())
                         : null;
         if (frame.stored()) {
             storeReceipt(credit.peer, frame.id(), message);
         }
-        KeyLock hold = frame.held() ? shard.adoptLock(member.group(), message) : null;
-        credit.session.deliver(member, grant, message, claim, hold, keep);
+        KeyLock lock = frame.held() ? shard.adoptLock(member.group(), message) : null;
+        credit.session.deliver(member, grant, message, claim, lock, ref);
         reportCredit(credit);
         shard.afterCommit(
                 since,
@@ -265,12 +264,12 @@ final class ForwardReceiver {
      */
     void storeReceipt(Peer peer, long frameId, Message message) {
         Receipts receipts = message.qos() == 2 ? shard.receipts() : null;
-        MessageStore archive = shard.messageStore();
-        if (receipts != null && archive != null) {
+        MessageStore messageStore = shard.messageStore();
+        if (receipts != null && messageStore != null) {
             long scope = Receipts.scope(peer.name());
             long receipt = ForwardKey.receiptOf(frameId, message.identity());
             receipts.add(scope, receipt, 0);
-            receipts.put(archive.journal().record(), scope, receipt, 0);
+            receipts.put(messageStore.journal().record(), scope, receipt, 0);
         }
     }
 

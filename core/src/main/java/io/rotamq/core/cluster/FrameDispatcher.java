@@ -26,32 +26,32 @@ final class FrameDispatcher implements Link.Listener {
     private final MembershipIndex index;
     private final RemoteRoutes remoteRoutes;
     private final RetainedReplication retained;
-    private final Cluster.@Nullable SessionListener sessionFrames;
+    private final Cluster.@Nullable SessionListener sessionListener;
 
     FrameDispatcher(
             Cluster cluster,
             LocalNode node,
             MembershipIndex index,
             RemoteRoutes remoteRoutes,
-            Cluster.@Nullable SessionListener sessionFrames) {
+            Cluster.@Nullable SessionListener sessionListener) {
         this.cluster = cluster;
         this.node = node;
         this.index = index;
         this.remoteRoutes = remoteRoutes;
         this.retained = cluster.retained();
-        this.sessionFrames = sessionFrames;
+        this.sessionListener = sessionListener;
     }
 
     @Override
     public void received(String from, Frame frame) {
-        Peer peer = cluster.known(from);
+        Peer peer = cluster.membership().peer(from);
         peer.markResponsive();
         switch (frame) {
             case Frame.Directed directed -> dispatch(peer, directed);
             case Frame.Plain plain -> dispatch(peer, plain);
             case Frame.Answer answer -> answered(peer, answer);
             case Frame.Room room ->
-                    remoteRoutes.updateCredit(peer, room.members(), ++peer.sequence);
+                    remoteRoutes.updateCredit(peer, room.members(), peer.nextSequence());
             case Frame.Lane lane -> dispatch(peer, lane);
             case Frame.Over over ->
                     onGroupShard(
@@ -69,7 +69,7 @@ final class FrameDispatcher implements Link.Listener {
             case Frame.Flushed(long id) -> flushed(peer, id);
             case Frame.Leaving leaving -> {
                 peer.markLeaving(leaving.incarnation());
-                cluster.onEveryShard(target -> target.keyQueues().reassignAll(false));
+                cluster.reassignKeyQueues(false);
             }
             case Frame.Retained change -> dispatch(peer, change);
             case Frame.RetainedDigest digest ->
@@ -82,8 +82,8 @@ final class FrameDispatcher implements Link.Listener {
                     Frame.Session _,
                     Frame.Handover _,
                     Frame.Moved _ -> {
-                if (sessionFrames != null) {
-                    sessionFrames.received(from, frame);
+                if (sessionListener != null) {
+                    sessionListener.received(from, frame);
                 }
             }
         }
@@ -91,7 +91,7 @@ final class FrameDispatcher implements Link.Listener {
 
     /** Ignores a request for a revision that is not applied yet; the peer repeats it. */
     private void flush(Peer peer, Frame.Flush request) {
-        if (!cluster.hasApplied(request.revision())) {
+        if (!cluster.membership().hasApplied(request.revision())) {
             return;
         }
         AtomicInteger left = new AtomicInteger(node.shards());
@@ -107,12 +107,12 @@ final class FrameDispatcher implements Link.Listener {
     private void flushed(Peer peer, long id) {
         int shard = RequestIds.shard(id);
         if (shard < node.shards()) {
-            node.execute(shard, () -> node.crossing(shard).flushed(peer, id));
+            node.execute(shard, () -> cluster.shard(shard).flushed(peer, id));
         }
     }
 
     private @Nullable Group group(Peer peer, String name) {
-        Group cached = peer.groups.get(name);
+        Group cached = peer.groupCache().get(name);
         if (cached != null && !cached.hasEnded()) {
             return cached;
         }
@@ -123,12 +123,12 @@ final class FrameDispatcher implements Link.Listener {
                         ? null
                         : node.routes().group(shareName, filter.filter());
         if (found == null) {
-            peer.groups.remove(name);
+            peer.groupCache().remove(name);
         } else {
-            if (peer.groups.size() >= GROUP_CACHE_SIZE) {
-                peer.groups.clear();
+            if (peer.groupCache().size() >= GROUP_CACHE_SIZE) {
+                peer.groupCache().clear();
             }
-            peer.groups.put(name, found);
+            peer.groupCache().put(name, found);
         }
         return found;
     }
@@ -136,7 +136,7 @@ final class FrameDispatcher implements Link.Listener {
     private void onGroupShard(Peer peer, String name, BiConsumer<KeyQueueOwnership, Group> action) {
         Group group = group(peer, name);
         if (group != null) {
-            ClusterShard target = node.crossing(group.owner());
+            ClusterShard target = cluster.shard(group.owner());
             node.execute(group.owner(), () -> action.accept(target.keyQueues(), group));
         }
     }
@@ -144,7 +144,7 @@ final class FrameDispatcher implements Link.Listener {
     private void queried(Peer peer, Frame.LanesWanted frame) {
         Group group = group(peer, frame.group());
         int shard = group == null ? 0 : group.owner();
-        ClusterShard target = node.crossing(shard);
+        ClusterShard target = cluster.shard(shard);
         node.execute(shard, () -> target.keyQueues().queried(peer, group, frame));
     }
 
@@ -173,7 +173,7 @@ final class FrameDispatcher implements Link.Listener {
             answer(peer, frame.id(), Verdict.GONE);
             return;
         }
-        ClusterShard target = node.crossing(shard);
+        ClusterShard target = cluster.shard(shard);
         node.execute(shard, () -> target.receiveDirected(peer, frame));
     }
 
@@ -181,16 +181,16 @@ final class FrameDispatcher implements Link.Listener {
     private void dispatch(Peer peer, Frame.Plain frame) {
         if (isNew(peer, frame.id(), frame.message())) {
             int shard = shard(frame.message());
-            ClusterShard target = node.crossing(shard);
-            node.execute(shard, () -> target.plain(peer, frame));
-            peer.received.record(frame.message().identity());
+            ClusterShard target = cluster.shard(shard);
+            node.execute(shard, () -> target.receivePlain(peer, frame));
+            peer.received().record(frame.message().identity());
         }
     }
 
     /** Uses the same shard as the plain message that follows it, so that it is applied first. */
     private void dispatch(Peer peer, Frame.Retained frame) {
         int shard = shard(frame.message());
-        ClusterShard target = node.crossing(shard);
+        ClusterShard target = cluster.shard(shard);
         node.execute(shard, () -> target.receiveRetained(peer, frame));
     }
 
@@ -220,7 +220,7 @@ final class FrameDispatcher implements Link.Listener {
 
     private void countDuplicate(long id) {
         int shard = Math.floorMod(id, node.shards());
-        ClusterShard target = node.crossing(shard);
+        ClusterShard target = cluster.shard(shard);
         node.execute(shard, target::countDuplicate);
     }
 
@@ -230,9 +230,9 @@ final class FrameDispatcher implements Link.Listener {
 
     private void answered(Peer peer, Frame.Answer answer) {
         int shard = RequestIds.shard(answer.id());
-        long sequence = ++peer.sequence;
+        long sequence = peer.nextSequence();
         if (shard < node.shards()) {
-            ClusterShard target = node.crossing(shard);
+            ClusterShard target = cluster.shard(shard);
             node.execute(shard, () -> target.answered(peer, answer, sequence));
         }
     }
@@ -240,7 +240,7 @@ final class FrameDispatcher implements Link.Listener {
     /** Every shard resends its unanswered messages before the peer gets any new ones. */
     @Override
     public void up(String to, long incarnation) {
-        Peer peer = cluster.known(to);
+        Peer peer = cluster.membership().peer(to);
         long stream = index.streamStarted(peer, incarnation);
         AtomicInteger left = new AtomicInteger(node.shards());
         cluster.onEveryShard(
@@ -255,7 +255,7 @@ final class FrameDispatcher implements Link.Listener {
 
     @Override
     public void down(String to, String reason) {
-        Peer peer = cluster.known(to);
+        Peer peer = cluster.membership().peer(to);
         index.streamClosed(peer);
         cluster.onEveryShard(target -> target.linkDown(peer));
         cluster.channels().down(to);

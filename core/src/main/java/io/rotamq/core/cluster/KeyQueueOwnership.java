@@ -1,13 +1,12 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
-import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,9 @@ public final class KeyQueueOwnership {
     private static final long ALL_ARRIVALS = 1L << 58;
 
     private final LocalShard shard;
-    private final Cluster cluster;
+    private final LocalNode node;
+    private final Membership membership;
+    private final Predicate<String> isRecovering;
     private final Link link;
     private final RemoteDeliveries deliveries;
     private final KeyQueueReceiver receiver;
@@ -64,14 +66,23 @@ public final class KeyQueueOwnership {
     private List<String> nodes = List.of();
     private long rounds;
 
+    /**
+     * @param isRecovering tests whether a group still has recovered messages to load. Its ownership
+     *     is not decided until they are in its backlog.
+     */
     KeyQueueOwnership(
             LocalShard shard,
-            Cluster cluster,
+            LocalNode node,
+            Membership membership,
+            Link link,
+            Predicate<String> isRecovering,
             RemoteDeliveries deliveries,
             ForwardReceiver receiver) {
         this.shard = shard;
-        this.cluster = cluster;
-        this.link = cluster.ports().link();
+        this.node = node;
+        this.membership = membership;
+        this.isRecovering = isRecovering;
+        this.link = link;
         this.deliveries = deliveries;
         this.receiver = new KeyQueueReceiver(shard, link, receiver);
     }
@@ -80,8 +91,17 @@ public final class KeyQueueOwnership {
         return shard.groups().keyLocks();
     }
 
-    private boolean isSelf(String node) {
-        return node.equals(cluster.ports().node());
+    private boolean isSelf(String name) {
+        return name.equals(membership.self());
+    }
+
+    /** The node that should own a group's key queues; null until the membership is known. */
+    private @Nullable String ownerOf(String group) {
+        if (!membership.hasSnapshot()) {
+            return null;
+        }
+        List<String> candidates = membership.stayingNodes();
+        return candidates.isEmpty() ? membership.self() : RendezvousHash.owner(group, candidates);
     }
 
     /** Starts managing a group that needs key queues. It is paused until its owner is known. */
@@ -103,7 +123,7 @@ public final class KeyQueueOwnership {
      * its lease and must acquire its queues again.
      */
     void reassignAll(boolean reacquire) {
-        nodes = cluster.stayingNodes();
+        nodes = membership.stayingNodes();
         for (OwnershipState state : new ArrayList<>(states.values())) {
             state.isOwner &= !reacquire;
             assign(state);
@@ -116,19 +136,21 @@ public final class KeyQueueOwnership {
             return;
         }
         Group group = state.group;
+        assert group.owner() == shard.index() : "a group's ownership is decided on its own shard";
         if (group.hasEnded() || !group.ordersByKey()) {
             forget(state);
             return;
         }
-        String owner = cluster.keeper(group.toString());
-        if (owner == null || cluster.replicated().isRecovering(group.toString())) {
+        String owner = ownerOf(group.toString());
+        if (owner == null || isRecovering.test(group.toString())) {
             return;
         }
         if (isSelf(owner)) {
             becomeOwner(state);
         } else {
-            follow(state, cluster.known(owner));
+            follow(state, membership.peer(owner));
         }
+        assert state.isConsistent() : group;
     }
 
     private void forget(OwnershipState state) {
@@ -178,16 +200,16 @@ public final class KeyQueueOwnership {
 
     /** A replicated node's queues and keys come back, and newer messages must not pass them. */
     private static boolean isAlwaysAwaited(Peer peer, OwnershipState state) {
-        return peer.replicated && state.group.isDurable();
+        return peer.isReplicated() && state.group.isDurable();
     }
 
     /** Whether this node was adopted, and its dead process owned the group's queues. */
     private boolean hasAdoptedQueues(Group group) {
-        if (cluster.ports().adopter().isEmpty()) {
+        if (!membership.isAdopted()) {
             return false;
         }
-        List<String> before = new ArrayList<>(cluster.stayingNodes());
-        before.add(cluster.ports().node());
+        List<String> before = new ArrayList<>(membership.stayingNodes());
+        before.add(membership.self());
         return isSelf(RendezvousHash.owner(group.toString(), before));
     }
 
@@ -204,8 +226,7 @@ public final class KeyQueueOwnership {
         state.adoptedBefore = state.adopted;
         state.adopted = new HashMap<>();
         state.awaited.clear();
-        state.awaited.addAll(
-                state.group.isDurable() ? cluster.replicated().liveOrLost() : cluster.live());
+        state.awaited.addAll(state.group.isDurable() ? membership.liveOrLost() : membership.live());
         state.locksToVerify = locks().remoteLocks(state.group);
         sendQuery(state);
         finishRound(state);
@@ -246,6 +267,7 @@ public final class KeyQueueOwnership {
     }
 
     private void applyReports(OwnershipState state) {
+        assert !state.isQuerying() : "dispatch resumes only after the query has ended";
         state.reportedLocks.keySet().removeAll(state.releasedLocks);
         state.reportedLocks.values().forEach(message -> locks().lockRemotely(state.group, message));
         boolean doubtful = locks().reconcile(state.locksToVerify, state.reportedLocks.keySet());
@@ -272,7 +294,7 @@ public final class KeyQueueOwnership {
     /** Accepts or refuses a message that a peer sends for a group's key queues. */
     void receive(Peer peer, Group group, Frame.Lane frame) {
         OwnershipState state = states.get(group);
-        if (!group.ordersByKey() && !peer.isStaying() && !cluster.isLeaving()) {
+        if (!group.ordersByKey() && !peer.isStaying() && !membership.isLeaving()) {
             receiver.acceptBacklog(peer, group, frame);
         } else if (state == null || !state.isOwner) {
             receiver.refuse(peer, frame);
@@ -308,7 +330,7 @@ public final class KeyQueueOwnership {
 
     /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
     void queried(Peer peer, @Nullable Group group, Frame.LanesWanted frame) {
-        if (cluster.replicated().isRecovering(frame.group())) {
+        if (isRecovering.test(frame.group())) {
             return;
         }
         OwnershipState state = group == null ? null : states.get(group);
@@ -335,7 +357,7 @@ public final class KeyQueueOwnership {
     private void answer(OwnershipState state) {
         if (!state.answering && isHandedOver(state)) {
             state.answering = true;
-            cluster.afterAll(
+            node.afterAllShards(
                     shard.index(),
                     () -> {
                         state.answering = false;
@@ -355,6 +377,7 @@ public final class KeyQueueOwnership {
     }
 
     private void reportLocks(Peer requester, OwnershipState state) {
+        assert !state.isOwner : "a node that answers a new owner has stopped dispatching";
         List<Carried> held = new ArrayList<>();
         for (Message message : locks().lockedLocally(state.group)) {
             held.add(Carried.withoutPayload(message, shard.now()));
@@ -386,7 +409,7 @@ public final class KeyQueueOwnership {
     private void sendUnlocks() {
         while (!unsentUnlocks.isEmpty()) {
             Frame.Over next = unsentUnlocks.element();
-            String owner = cluster.keeper(next.group());
+            String owner = ownerOf(next.group());
             if (owner != null && !isSelf(owner) && link.send(owner, next) == Link.Sent.FULL) {
                 return;
             }
@@ -406,7 +429,7 @@ public final class KeyQueueOwnership {
         if (states.isEmpty()) {
             return;
         }
-        if (!nodes.equals(cluster.stayingNodes())) {
+        if (!nodes.equals(membership.stayingNodes())) {
             reassignAll(false);
         }
         sendUnlocks();
@@ -416,6 +439,7 @@ public final class KeyQueueOwnership {
     }
 
     private void tick(OwnershipState state, long now) {
+        assert state.isConsistent() : state.group;
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.requester != null) {

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
@@ -78,27 +77,27 @@ final class KeyQueueReceiver {
         shard.meter()
                 .tracer()
                 .hop(TraceEvent.Step.RECEIVE, message, peer.name(), group.toString(), null);
-        MessageStore archive = shard.messageStore();
+        MessageStore messageStore = shard.messageStore();
         long since = shard.written();
-        MessageRef keep = archive == null || !stores ? null : archive.storeForGroup(message, group);
+        MessageRef ref = messageStore == null || !stores ? null : messageStore.storeForGroup(message, group);
         if (frame.stored()) {
             receiver.storeReceipt(peer, frame.id(), message);
         }
         group.addPending(message);
         if (fresh) {
-            shard.groups().enqueue(group, message, keep);
+            shard.groups().enqueue(group, message, ref);
             shard.memory().queued();
         } else {
-            takeBack(state, new BacklogEntry(message, null, null, keep));
+            requeue(state, new BacklogEntry(message, null, null, ref));
         }
         shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id()));
     }
 
     /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
-    private void takeBack(OwnershipState state, BacklogEntry pending) {
+    private void requeue(OwnershipState state, BacklogEntry pending) {
         long identity = pending.message().identity();
-        ClusterKeyLocks holds = shard.groups().keyLocks();
-        boolean held = holds.isLocked(state.group, identity);
+        ClusterKeyLocks locks = shard.groups().keyLocks();
+        boolean held = locks.isLocked(state.group, identity);
         state.deliveryEnded(identity);
         if (state.paused) {
             // The time-out restarts as long as the previous owner's messages keep arriving.
@@ -106,7 +105,7 @@ final class KeyQueueReceiver {
         }
         shard.groups().requeue(state.group, List.of(pending));
         if (held) {
-            holds.end(state.group, identity);
+            locks.end(state.group, identity);
         }
     }
 

@@ -41,13 +41,14 @@ final class MembershipIndex {
     private volatile boolean inGracePeriod;
 
     MembershipIndex(
-            ClusterPorts ports,
+            String self,
+            long grace,
             Peers peers,
             RemoteRoutes remoteRoutes,
             PlaceholderMembers placeholders) {
-        this.self = ports.node();
+        this.self = self;
         this.placeholders = placeholders;
-        this.staleRoutes = new StaleRoutes(ports.settings().peerWait());
+        this.staleRoutes = new StaleRoutes(grace);
         this.peers = peers;
         this.remoteRoutes = remoteRoutes;
     }

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.share.Group;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +44,7 @@ final class OrderedForwards {
     /** Removes a message that was accepted, dropped or returned to the group. */
     void remove(Group group) {
         Chain chain = Objects.requireNonNull(chains.get(group));
+        assert chain.inFlight > 0 : "an empty chain is removed";
         if (--chain.inFlight == 0) {
             chains.remove(group);
             if (chain.halted) {

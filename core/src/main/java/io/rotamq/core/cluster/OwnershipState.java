@@ -75,6 +75,13 @@ final class OwnershipState {
         this.group = group;
     }
 
+    /** A group has at most one owner, and only that owner's query is answered. */
+    boolean isConsistent() {
+        return remoteOwner == null
+                ? requester == null
+                : !isOwner && (requester == null || requester.equals(remoteOwner.peer()));
+    }
+
     boolean isQuerying() {
         return !awaited.isEmpty();
     }

@@ -42,10 +42,10 @@ final class Peer implements LogSubject {
     private final Deque<Frame.Answer> unsentAnswers = new ArrayDeque<>(0);
 
     /** Groups by the names used in its frames. Confined to the peer's link thread. */
-    final Map<String, Group> groups = new HashMap<>(0);
+    private final Map<String, Group> groups = new HashMap<>(0);
 
     /** The latest messages received from it for plain subscribers. */
-    final MessageIds received = new MessageIds();
+    private final MessageIds received = new MessageIds();
 
     /** Its plain filters in this node's routes. Guarded by the index. */
     final Set<TopicFilter> routes = new HashSet<>();
@@ -53,7 +53,7 @@ final class Peer implements LogSubject {
     /** Its bit in a route's set of peers; -1 while it has none. */
     volatile int slot = -1;
 
-    /** Whether it has a replicated store that it has not handed over. */
+    /** Written by the index. */
     volatile boolean replicated;
 
     /** Its latest registered incarnation. Guarded by the index. */
@@ -69,7 +69,7 @@ final class Peer implements LogSubject {
     final AtomicLong stream = new AtomicLong();
 
     /** Orders its answers and credit updates. Confined to the peer's link thread. */
-    long sequence;
+    private long sequence;
 
     /** Its position among all peers, in the order of their names. */
     long rank;
@@ -193,6 +193,24 @@ final class Peer implements LogSubject {
                 && link.send(name, unsentAnswers.element()) == Link.Sent.QUEUED) {
             unsentAnswers.remove();
         }
+    }
+
+    /** Whether it has a replicated store that it has not handed over. */
+    boolean isReplicated() {
+        return replicated;
+    }
+
+    /** The sequence number of its next answer or credit update. */
+    long nextSequence() {
+        return ++sequence;
+    }
+
+    Map<String, Group> groupCache() {
+        return groups;
+    }
+
+    MessageIds received() {
+        return received;
     }
 
     DuplicateFilter duplicates() {

@@ -1,12 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.strategy.Roster;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -106,25 +102,5 @@ final class Peers {
     static long position(Peer peer, long joined) {
         long revision = joined & (1L << REVISION_BITS) - 1;
         return Roster.ELSEWHERE | peer.rank << RANK_SHIFT | revision << TIE_BITS;
-    }
-
-    /** The registered nodes, by name. */
-    List<ClusterSnapshot.PeerSnapshot> snapshot() {
-        List<ClusterSnapshot.PeerSnapshot> others = new ArrayList<>();
-        for (Peer peer : all()) {
-            NodeRecord record = peer.record();
-            if (record != null) {
-                others.add(
-                        new ClusterSnapshot.PeerSnapshot(
-                                peer.name(),
-                                record,
-                                peer.isReachable(),
-                                peer.isSilent(),
-                                peer.lacksSlot(),
-                                peer.members().size()));
-            }
-        }
-        others.sort(Comparator.comparing(ClusterSnapshot.PeerSnapshot::node));
-        return others;
     }
 }

@@ -58,13 +58,13 @@ abstract sealed class PendingForward {
          * The key lock, held until the delivery ends or the queue owner accepts the message; null
          * if there is none.
          */
-        final @Nullable KeyLock hold;
+        final @Nullable KeyLock lock;
 
         /** The id of the previous unanswered message for the same key queues; otherwise 0. */
         long previousId;
 
         /** Keeps the message in the store until it is answered; null if it is not stored. */
-        final @Nullable MessageRef keep;
+        final @Nullable MessageRef ref;
 
         /** When the message was last sent, or when it became in doubt. */
         long sentAt;
@@ -82,8 +82,8 @@ abstract sealed class PendingForward {
                 long id,
                 Target target,
                 Message message,
-                @Nullable KeyLock hold,
-                @Nullable MessageRef keep,
+                @Nullable KeyLock lock,
+                @Nullable MessageRef ref,
                 long sentAt) {
             super(id, target.session().peer(), message);
             this.member = target.member();
@@ -91,20 +91,20 @@ abstract sealed class PendingForward {
             this.qos = target.qos();
             this.epoch = target.epoch();
             this.claimed = target.claimed();
-            this.hold = hold;
+            this.lock = lock;
 
-            this.keep = keep;
+            this.ref = ref;
             this.sentAt = sentAt;
         }
 
         /** Whether the key stays locked until the peer reports the end of the delivery. */
         boolean keepsKeyLocked() {
-            return hold != null && !session.isKeyQueues();
+            return lock != null && !session.isKeyQueues();
         }
 
         /** Whether the message comes from this node's key queues. */
         boolean isFromKeyQueue() {
-            return hold != null
+            return lock != null
                     || (session.isKeyQueues()
                             && session.seniority(message, null) != Frame.Lane.NEW);
         }
@@ -127,7 +127,7 @@ abstract sealed class PendingForward {
         boolean sent;
 
         /** Null if the copy is only in memory. */
-        @Nullable MessageRef keep;
+        @Nullable MessageRef ref;
 
         /** When the message was last sent. */
         long sentAt;

@@ -32,6 +32,7 @@ public final class PendingRemoteAck {
     }
 
     void answered() {
+        assert unanswered > 0 : "each forwarded copy is answered once";
         unanswered--;
         settle();
     }

@@ -41,10 +41,13 @@ final class PlaceholderMembers {
     private long positions;
 
     PlaceholderMembers(
-            LocalNode node, ClusterPorts ports, Predicate<RegistryKey.OfMember> sessionExists) {
+            LocalNode node,
+            Registry registry,
+            long grace,
+            Predicate<RegistryKey.OfMember> sessionExists) {
         this.node = node;
-        this.registry = ports.registry();
-        this.grace = ports.settings().peerWait();
+        this.registry = registry;
+        this.grace = grace;
         this.sessionExists = sessionExists;
     }
 
@@ -74,7 +77,7 @@ final class PlaceholderMembers {
     void remove(RegistryKey.OfMember key) {
         Placeholder placeholder = placeholders.remove(key);
         if (placeholder != null && node.routes().leave(placeholder.member)) {
-            node.ended(placeholder.member.group());
+            node.groupEnded(placeholder.member.group());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.PendingForward.ToNode;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
@@ -43,7 +42,7 @@ final class PlainForwarder {
     private final Link link;
     private final RequestIds ids;
     private final PendingRemoteAcks remoteAcks;
-    private final ClusterSettings settings;
+    private final ForwardSettings settings;
     private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
 
     /** The unanswered copies for one peer, in order. */
@@ -93,7 +92,7 @@ final class PlainForwarder {
             Link link,
             RequestIds ids,
             PendingRemoteAcks remoteAcks,
-            ClusterSettings settings) {
+            ForwardSettings settings) {
         this.shard = shard;
         this.link = link;
         this.ids = ids;
@@ -127,9 +126,9 @@ final class PlainForwarder {
         return queue(peer).storedBytes >= settings.peerBytes();
     }
 
-    void restore(Peer peer, Message message, MessageRef keep) {
+    void restore(Peer peer, Message message, MessageRef ref) {
         countPossibleDuplicate(message);
-        addStored(queue(peer), message, keep);
+        addStored(queue(peer), message, ref);
     }
 
     /** Across a crash, only QoS 2 is deduplicated. */
@@ -139,9 +138,9 @@ final class PlainForwarder {
         }
     }
 
-    private void addStored(PeerQueue queue, Message message, MessageRef keep) {
+    private void addStored(PeerQueue queue, Message message, MessageRef ref) {
         ToNode copy = new ToNode(ids.next(), queue.peer, message);
-        copy.keep = keep;
+        copy.ref = ref;
         queue.stored.add(copy);
         queue.storedBytes += message.size();
         shard.memory().charge(message.size());
@@ -189,11 +188,11 @@ final class PlainForwarder {
             sendOnce(peer, queue, message);
             return;
         }
-        MessageStore archive = store ? shard.messageStore() : null;
-        if (archive != null) {
-            MessageRef keep = MessageRef.backlog(archive.retain(message), queue.recordKey);
-            keep.backlogRecord(false).put(archive.journal().record());
-            addStored(queue, message, keep);
+        MessageStore messageStore = store ? shard.messageStore() : null;
+        if (messageStore != null) {
+            MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
+            ref.backlogRecord(false).put(messageStore.journal().record());
+            addStored(queue, message, ref);
             return;
         }
         long now = shard.now();
@@ -280,17 +279,18 @@ final class PlainForwarder {
     }
 
     private void release(PeerQueue queue, ToNode copy) {
-        if (copy.keep == null) {
+        if (copy.ref == null) {
             queue.bytes -= copy.message.size();
         } else {
             queue.stored.remove(copy);
             queue.storedBytes -= copy.message.size();
-            shard.drop(copy.keep);
+            shard.drop(copy.ref);
             long oldest = queue.stored.isEmpty() ? Long.MAX_VALUE : queue.stored.getFirst().id;
             while (!queue.barriers.isEmpty() && queue.barriers.element().id() < oldest) {
                 queue.barriers.remove().action().run();
             }
         }
+        assert queue.bytes >= 0 && queue.storedBytes >= 0 : "a copy is released once";
         shard.memory().release(copy.message.size());
         copy.releaseAck();
     }
@@ -304,7 +304,7 @@ final class PlainForwarder {
                 }
             } else if (peersKnown
                     && !queue.stored.isEmpty()
-                    && !queue.peer.replicated
+                    && !queue.peer.isReplicated()
                     && !queue.peer.isLive()) {
                 drop(queue, _ -> true, UNREACHABLE);
             } else if (now - queue.downSince >= settings.peerWait()) {
@@ -342,7 +342,7 @@ final class PlainForwarder {
 
     private void dropUnstored(PeerQueue queue) {
         if (queue.bytes > 0) {
-            drop(queue, each -> each.keep == null, UNREACHABLE);
+            drop(queue, each -> each.ref == null, UNREACHABLE);
         }
         queue.stalled = false;
     }
@@ -389,7 +389,7 @@ final class PlainForwarder {
         if (queue.incarnation != incarnation) {
             queue.incarnation = incarnation;
             queue.inFlight.values().stream()
-                    .filter(each -> each.keep != null)
+                    .filter(each -> each.ref != null)
                     .forEach(each -> countPossibleDuplicate(each.message));
         }
         sendUnsent(queue);

@@ -1,7 +1,6 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.adoption.InDoubtDeliveries;
-import io.rotamq.core.cluster.LocalNode.LocalShard;
 import io.rotamq.core.cluster.PendingForward.Target;
 import io.rotamq.core.cluster.PendingForward.ToMember;
 import io.rotamq.core.durable.ForwardKey;
@@ -74,7 +73,7 @@ final class RemoteDeliveries {
             Link link,
             RequestIds ids,
             PendingRemoteAcks remoteAcks,
-            ClusterSettings settings,
+            ForwardSettings settings,
             InDoubtDeliveries inDoubt) {
         this.inDoubt = inDoubt;
         this.replicated = settings.replicated();
@@ -110,24 +109,24 @@ final class RemoteDeliveries {
             Grant grant,
             Message message,
             long epoch,
-            @Nullable KeyLock hold,
-            @Nullable MessageRef keep) {
+            @Nullable KeyLock lock,
+            @Nullable MessageRef ref) {
         RemoteSession session = (RemoteSession) member.recipient();
         int qos = grant.qosOf(message);
         boolean claimed = epoch >= 0 && qos > 0;
         long windowEpoch = epoch >= 0 ? epoch : session.window().epoch();
 
-        MessageStore archive = shard.messageStore();
+        MessageStore messageStore = shard.messageStore();
         Target target = new Target(member, session, qos, windowEpoch, claimed);
         ToMember delivery =
                 new ToMember(
                         ids.next(),
                         target,
                         message,
-                        hold,
-                        archive == null || (qos != 2 && !replicated)
-                                ? keep
-                                : archive.toBacklog(keep),
+                        lock,
+                        messageStore == null || (qos != 2 && !replicated)
+                                ? ref
+                                : messageStore.toBacklog(ref),
                         shard.now());
         PeerQueue queue = queue(session.peer());
         if (session.isKeyQueues()) {
@@ -136,13 +135,13 @@ final class RemoteDeliveries {
         remoteAcks.track(delivery, delivery.sentAt);
         // The current publish's own batch commits after this record, so it need not wait.
         delivery.uncommitted = journalQos2(delivery) && (replicated || delivery.remoteAck == null);
-        if (archive == null || (isReady(delivery) && queue.gated.isEmpty())) {
+        if (messageStore == null || (isReady(delivery) && queue.gated.isEmpty())) {
             transmit(queue, delivery);
             return;
         }
         queue.gated.add(delivery);
         if (delivery.uncommitted) {
-            archive.journal()
+            messageStore.journal()
                     .afterCommit(
                             Journal.Action.eitherWay(
                                     () -> {
@@ -192,6 +191,7 @@ final class RemoteDeliveries {
     }
 
     private void transmit(PeerQueue queue, ToMember delivery) {
+        assert !delivery.uncommitted : "a QoS 2 send is committed before it is transmitted";
         RemoteSession session = delivery.session;
         shard.meter()
                 .tracer()
@@ -218,22 +218,22 @@ final class RemoteDeliveries {
      * there is nothing to record.
      */
     private boolean journalQos2(ToMember delivery) {
-        MessageStore archive = shard.messageStore();
-        MessageRef keep = delivery.keep;
-        if (archive == null || keep == null || delivery.qos != 2) {
+        MessageStore messageStore = shard.messageStore();
+        MessageRef ref = delivery.ref;
+        if (messageStore == null || ref == null || delivery.qos != 2) {
             return false;
         }
-        if (replicated && delivery.peer.replicated) {
+        if (replicated && delivery.peer.isReplicated()) {
             delivery.forward =
                     new ForwardKey(
                             delivery.peer.name(),
                             ForwardKey.receiptOf(delivery.id, delivery.message.identity()),
-                            keep.group());
-            archive.markSent(MessageRef.backlog(keep.stored(), delivery.forward.text()));
-            archive.deleteRecord(keep);
+                            ref.group());
+            messageStore.markSent(MessageRef.backlog(ref.stored(), delivery.forward.text()));
+            messageStore.deleteRecord(ref);
             return true;
         }
-        archive.markSent(keep);
+        messageStore.markSent(ref);
         shard.flushJournal();
         return true;
     }
@@ -246,8 +246,8 @@ final class RemoteDeliveries {
                     delivery.id,
                     group,
                     delivery.previousId,
-                    delivery.session.seniority(delivery.message, delivery.hold),
-                    delivery.keep != null,
+                    delivery.session.seniority(delivery.message, delivery.lock),
+                    delivery.ref != null,
                     message);
         }
         return new Frame.Directed(
@@ -257,7 +257,7 @@ final class RemoteDeliveries {
                 delivery.session.generation(),
                 delivery.epoch,
                 delivery.keepsKeyLocked(),
-                delivery.keep != null,
+                delivery.ref != null,
                 message);
     }
 

@@ -244,7 +244,7 @@ final class RemoteRoutes {
         peer.members().remove(Peer.key(group.toString(), session.clientId()), session);
         session.leave();
         if (routes.leave(member)) {
-            node.ended(group);
+            node.groupEnded(group);
         } else {
             dispatchBacklog(group);
         }
@@ -309,13 +309,13 @@ final class RemoteRoutes {
             member.group().refresh(member);
         }
         if (effect == Effect.CREDIT && member.group().pending() > 0) {
-            node.wantsWork(member);
+            node.requestDispatch(member);
         }
     }
 
     private void dispatchBacklog(Group group) {
         if (group.pending() > 0) {
-            node.wantsWork(group);
+            node.requestDispatch(group);
         }
     }
 }

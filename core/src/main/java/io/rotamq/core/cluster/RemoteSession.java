@@ -118,10 +118,10 @@ final class RemoteSession implements Recipient {
     /**
      * The message's {@linkplain Frame.Lane#seniority priority} in the owner's key queue.
      *
-     * @param hold the key lock of its unfinished delivery, if it had one
+     * @param lock the key lock of its unfinished delivery, if it had one
      */
-    long seniority(Message message, @Nullable KeyLock hold) {
-        return hold != null
+    long seniority(Message message, @Nullable KeyLock lock) {
+        return lock != null
                 ? Frame.Lane.RETURNED
                 : Math.clamp(
                         ownedUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
@@ -247,6 +247,7 @@ final class RemoteSession implements Recipient {
     }
 
     private void startEpoch(int credit) {
+        assert open && !left : "only a current member has an open window";
         granted = credit;
         answered = 0;
         reportedCredit = credit;
@@ -264,6 +265,8 @@ final class RemoteSession implements Recipient {
      */
     private void fence() {
         long inFlight = granted - window.suspend() - answered;
+        assert inFlight >= 0 : "more credit is free or answered than was granted";
+        assert !fences.containsKey(window.epoch()) : "an epoch is fenced once";
         if (inFlight > 0 && member().group().ordersAcrossMembers()) {
             fences.put(window.epoch(), inFlight);
             member().group().pauseDispatch();
@@ -281,6 +284,7 @@ final class RemoteSession implements Recipient {
             return countFenced(epoch);
         }
         answered++;
+        assert answered <= granted : "every accepted message had claimed a credit";
         recordReport(free, sequence);
         return adjustWindow();
     }
@@ -309,6 +313,7 @@ final class RemoteSession implements Recipient {
 
     /** Sets the window's free credit to the reported credit minus the messages in flight. */
     private Effect adjustWindow() {
+        assert open : "a closed window gets no credit";
         probes = 0;
         boolean none = window.free() == 0;
         int more = window.adjust((int) (reportedCredit - granted + answered));
@@ -414,6 +419,7 @@ final class RemoteSession implements Recipient {
         if (left == null) {
             return Effect.NOTHING;
         }
+        assert left > 0 : "a drained epoch has no fence";
         if (left > 1) {
             fences.put(epoch, left - 1);
             return Effect.NOTHING;

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedNodes {
     private final Cluster cluster;
+    private final Membership membership;
     private final LocalNode node;
     private final Peers peers;
     private final RegistryAnnouncer announcer;
@@ -37,6 +38,7 @@ public final class ReplicatedNodes {
 
     ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, RegistryAnnouncer announcer) {
         this.cluster = cluster;
+        this.membership = cluster.membership();
         this.node = node;
         this.peers = peers;
         this.announcer = announcer;
@@ -62,7 +64,7 @@ public final class ReplicatedNodes {
     /** Whether another node has a replicated store that it has not handed over. */
     public boolean contains(String name) {
         Peer peer = peers.find(name);
-        return peer != null && peer.replicated;
+        return peer != null && peer.isReplicated();
     }
 
     /** Whether the registry shows this node's replicated store, if it has one. */
@@ -73,7 +75,7 @@ public final class ReplicatedNodes {
     /** The nodes that have lost their lease and await adoption, sorted. */
     public List<String> lost() {
         return peers.all().stream()
-                .filter(peer -> peer.replicated && !peer.isLive())
+                .filter(peer -> peer.isReplicated() && !peer.isLive())
                 .map(Peer::name)
                 .sorted()
                 .toList();
@@ -97,58 +99,52 @@ public final class ReplicatedNodes {
         return peer == null ? null : peer.record();
     }
 
-    /** The other nodes that are registered or await adoption. */
-    List<Peer> liveOrLost() {
-        return peers.all().stream().filter(peer -> peer.replicated || peer.isLive()).toList();
-    }
-
     /** Sets the listener for requests to fetch a session (node, client); before the node joins. */
     public void onFetchRequest(BiConsumer<String, String> listener) {
         fetchRequests = listener;
     }
 
     /** Resumes a recovered copy for another node's plain subscribers; before the shards run. */
-    public void restoreForward(String peer, Message message, MessageRef keep) {
-        node.crossing(0).restoreForward(peers.get(peer), message, keep);
+    public void restoreForward(String peer, Message message, MessageRef ref) {
+        cluster.shard(0).restoreForward(peers.get(peer), message, ref);
     }
 
     /** Names the groups with recovered messages that are not in their backlogs yet. */
     public void recovering(Set<String> groups) {
         if (cluster.settings().replicated() && !groups.equals(recoveringGroups)) {
             recoveringGroups = groups;
-            cluster.onEveryShard(shard -> shard.keyQueues().reassignAll(false));
+            cluster.reassignKeyQueues(false);
         }
     }
 
     boolean isRecovering(String group) {
         return cluster.settings().replicated()
-                && (!cluster.hasHeard() || recoveringGroups.contains(group));
+                && (!membership.hasSnapshot() || recoveringGroups.contains(group));
     }
 
     /** The last step of a shard's handover; true once the process may exit. */
     public boolean retire(int shard, boolean handedOver) {
-        if (!cluster.settings().replicated()
-                || (cluster.isLast() && cluster.ports().adopter().isEmpty())) {
+        if (!cluster.settings().replicated() || (membership.isLast() && !membership.isAdopted())) {
             return handedOver;
         }
         return retirement.proceed(
                 shard,
                 handedOver
-                        && !cluster.isLast()
+                        && !membership.isLast()
                         && recoveringGroups.isEmpty()
                         && (shard > 0 || cluster.retained().hasSentDigests()));
     }
 
     /** On the first shard. */
-    void tick(long now, @Nullable MessageStore archive) {
-        inDoubt.tick(name -> cluster.hasHeard() && !contains(name));
-        if (archive != null && cluster.settings().replicated()) {
+    void tick(long now, @Nullable MessageStore messageStore) {
+        inDoubt.tick(name -> membership.hasSnapshot() && !contains(name));
+        if (messageStore != null && cluster.settings().replicated()) {
             boolean healthy =
                     !cluster.isOutdated()
-                            && !archive.journal().isUnavailable()
-                            && liveOrLost().stream()
+                            && !messageStore.journal().isUnavailable()
+                            && membership.liveOrLost().stream()
                                     .allMatch(peer -> peer.isStaying() && peer.isReachable());
-            receipts.expire(now, healthy, archive.journal());
+            receipts.expire(now, healthy, messageStore.journal());
         }
     }
 
@@ -175,7 +171,7 @@ public final class ReplicatedNodes {
     }
 
     private void grantRetirement(Peer peer, Signal request) {
-        if (cluster.hasApplied(request.number()) && !inDoubt.awaits(peer.name())) {
+        if (membership.hasApplied(request.number()) && !inDoubt.awaits(peer.name())) {
             afterCommitsIf(
                     shard -> shard.isDoneWith(peer),
                     () ->
@@ -208,7 +204,7 @@ public final class ReplicatedNodes {
 
         @Override
         public List<String> peers() {
-            return liveOrLost().stream().map(Peer::name).toList();
+            return membership.liveOrLost().stream().map(Peer::name).toList();
         }
 
         @Override

@@ -5,25 +5,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to own a session. It ends with certainty: a write that is not answered may have made
- * this node the owner and taken a will out of the record, so the registry is asked until that is
- * known. Owned by a shard; answers come on the registry's threads.
+ * One attempt to become the owner of a session. An unanswered write may have made this node the
+ * owner and removed a will from the record, so the registry is queried until the outcome is known.
+ * Owned by a shard; callbacks arrive on the registry's threads.
  */
 final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
-    /** How often a client identifier may be contended for before its client is turned away. */
+    /** The limit on conflicting writes for a client identifier before its client is refused. */
     private static final int MAXIMUM_ATTEMPTS = 16;
 
-    /** Pause before the registry is asked again, in milliseconds. */
     private static final long RETRY_MILLIS = 250;
 
-    /** How long an obstacle is waited out before the client is told to retry, in milliseconds. */
+    /** How long a blocked acquisition waits before the client is told to retry. */
     private static final long MAXIMUM_WAIT_MILLIS = 8_000;
 
     private static final long POLL = 50;
 
     /**
-     * No record has this epoch. A write that expects it changes nothing and, unlike a read, is
-     * never overtaken by the write that was given up.
+     * No record has this epoch. A write that expects it changes nothing but, unlike a read, is
+     * ordered after the unanswered write.
      */
     private static final long NO_EPOCH = Long.MAX_VALUE;
 
@@ -48,10 +47,10 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         /** Why the record must not be replaced yet; null if it may. */
         @Nullable String blocker(SessionOwners.@Nullable Known present);
 
-        /** No write is pending until this is called with false. */
+        /** Reports whether the acquisition is waiting, with no write pending. */
         void waiting(boolean now);
 
-        /** It takes longer; one of the other two follows when the registry answers again. */
+        /** The registry has not answered. The final outcome is reported when it answers again. */
         void delayed(String reason);
 
         void owned(Ownership ownership, @Nullable OwnerRecord before);
@@ -72,7 +71,8 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         if (obstacle != null) {
             failed(obstacle);
         } else if (!owners.hasSnapshot()) {
-            // What its client published now would miss the subscribers of other nodes.
+            // Before the snapshot, the client's publishes would miss the subscribers of other
+            // nodes.
             owners.afterSnapshot(() -> loop.execute(this::begin));
         } else if (owners.owner(clientId) == null && requester.proposal(null) != null) {
             write(null, Registry.ABSENT);
@@ -149,8 +149,8 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         if (own != 0) {
             owned(own);
         } else if (doubt
-                != null) { // If the record has changed several times since, it does not tell who
-            // took the will out.
+                != null) { // After several changes, the record no longer shows who removed the
+            // will.
             if (before != null
                     && before.will() != null
                     && (present == null || present.lastWriteOf(before.serial(), epoch) == 0)) {

@@ -33,12 +33,12 @@ final class FetchRequests {
         return answer == null;
     }
 
-    /** It will be answered; a will that is due need not wait for that. */
+    /** Marks the request as accepted. A due will is reported without waiting for the session. */
     synchronized void promise(Request request, boolean willDue) {
         open.put(request, Frame.Session.later(request.id(), willDue));
     }
 
-    /** Nothing more is sent for it. */
+    /** Marks the request as complete. */
     synchronized void close(Request request, boolean willDue) {
         open.remove(request);
         closed.put(request, Frame.Session.none(request.id(), willDue));

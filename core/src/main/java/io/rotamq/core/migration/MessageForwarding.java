@@ -19,7 +19,8 @@ final class MessageForwarding {
     private static final long TIMEOUT_MILLIS = 30_000;
 
     /**
-     * Every so many intervals even an empty batch is sent, well within {@link Deduplicator#MEMORY}.
+     * After this many intervals even an empty batch is sent, well within {@link
+     * Deduplicator#MEMORY}.
      */
     private static final int HEARTBEAT = 30;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class OrphanedSessions {
     private static final long RETRY = 1_000;
 
-    /** How long a node has to be gone before what it left unattended is looked after. */
+    /** How long a node must be gone before its orphaned sessions are cleaned up. */
     private static final long SETTLING_MILLIS = 500;
 
     private final MigrationLoop loop;
@@ -32,7 +32,7 @@ final class OrphanedSessions {
     private int writing;
 
     /**
-     * @param isHere whether a client has a session at this node, or is getting one
+     * @param isHere whether a client has a session on this node, or is acquiring one
      */
     OrphanedSessions(
             MigrationLoop loop, SessionOwners owners, PeerView others, Predicate<String> isHere) {
@@ -42,7 +42,9 @@ final class OrphanedSessions {
         this.isHere = isHere;
     }
 
-    /** Nodes may have died, and with them what they saw to for others; any thread. */
+    /**
+     * Checks all records, because a dead node may have been responsible for orphans; any thread.
+     */
     void review() {
         loop.execute(
                 () -> {
@@ -53,7 +55,7 @@ final class OrphanedSessions {
                 });
     }
 
-    /** One record may be left without its session; any thread. */
+    /** Checks one record that may have lost its session; any thread. */
     void review(String clientId) {
         SessionOwners.Known owner = owners.owner(clientId);
         if (owner != null && isLeft(clientId, owner.node())) {
@@ -125,7 +127,7 @@ final class OrphanedSessions {
             loop.execute(() -> loop.schedule(RETRY, this::read));
         }
 
-        /** First for the delay of the will, then for the end of the session. */
+        /** Waits for the will delay, and then for the session's expiry. */
         private void await(@Nullable OwnerRecord record, long revision) {
             epoch = revision;
             if (record == null
@@ -176,7 +178,7 @@ final class OrphanedSessions {
                     });
         }
 
-        /** The record tells whose write it was, also if the answer to that was lost. */
+        /** The record shows who wrote it, even if the answer to the write was lost. */
         private void written(OwnerRecord before, @Nullable OwnerRecord present, long revision) {
             writing--;
             Will will = before.will();

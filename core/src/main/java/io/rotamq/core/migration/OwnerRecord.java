@@ -8,17 +8,19 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node owns the session of a client. The revision of the record is the epoch of the
- * ownership: whoever holds an older one has lost the session.
+ * The registry record of the node that owns a client's session. The record's revision is the epoch
+ * of the ownership: a node with an older epoch has lost the session.
  *
- * @param incarnation of the node's process that acquired it
- * @param serial tells this acquisition from all others, on any node
+ * @param incarnation the node's process that acquired the session
+ * @param serial identifies this acquisition in the whole cluster
  * @param expiry Session Expiry Interval in seconds
- * @param will to be published if the node is lost; whose write takes it out of the record decides
- *     on it, and nobody else
- * @param replaced what stood there before, if another wrote that; else null
- * @param willPublisher 0, or the serial of whoever took the owner for dead and published the will
- * @param source the replicated node that has the session until the owner has stored it; else null
+ * @param will to be published if the node is lost. Only the node whose write removes it from the
+ *     record may publish it.
+ * @param replaced the previous record, if another acquisition wrote it; otherwise null
+ * @param willPublisher the serial of the node that presumed the owner dead and published the will;
+ *     otherwise 0
+ * @param source the replicated node that has the session until the owner has stored it; otherwise
+ *     null
  */
 record OwnerRecord(
         String node,
@@ -29,7 +31,7 @@ record OwnerRecord(
         @Nullable Replaced replaced,
         long willPublisher,
         @Nullable String source) {
-    /** Bytes of payload and properties; a larger will is known to the node of its client alone. */
+    /** Limit on payload and properties. A larger will is known only to its client's node. */
     private static final int MAXIMUM_WILL_BYTES = 128 * 1_024;
 
     /** The previous owner's last write, from which it learns the outcome of an unanswered one. */
@@ -41,12 +43,12 @@ record OwnerRecord(
         }
     }
 
-    /** The same ownership on other terms. */
+    /** The same ownership with another expiry and will. */
     OwnerRecord with(long newExpiry, @Nullable Will newWill) {
         return new OwnerRecord(node, incarnation, serial, newExpiry, newWill, replaced, 0, source);
     }
 
-    /** The node whose copy of the session counts. */
+    /** The node that has the authoritative copy of the session. */
     String holder() {
         return source == null ? node : source;
     }
@@ -69,13 +71,13 @@ record OwnerRecord(
                 holder(), 0, serial, Math.max(1, oldExpiry), keptWill, replaced, 0, null);
     }
 
-    /** The same, written over a record of that epoch. */
+    /** This record as the replacement of one with that epoch. */
     OwnerRecord after(OwnerRecord before, long epoch) {
         return new OwnerRecord(
                 node, incarnation, serial, expiry, will, before.last(epoch), 0, source);
     }
 
-    /** This record of that epoch, its will taken out by another node. */
+    /** This record, of that epoch, after another node has removed its will to publish it. */
     OwnerRecord willPublishedBy(long other, long epoch) {
         return new OwnerRecord(node, incarnation, serial, expiry, null, last(epoch), other, source);
     }
@@ -84,13 +86,13 @@ record OwnerRecord(
         return isWillPublished() ? replaced : new Replaced(serial, epoch);
     }
 
-    /** Whether the owner was taken for dead, and the will published for it. */
+    /** Whether the owner was presumed dead and its will published. */
     boolean isWillPublished() {
         return willPublisher != 0;
     }
 
     /**
-     * The revision of the last write under a serial, as far as this record tells; else 0.
+     * The revision of the last write with a serial, if this record shows it; otherwise 0.
      *
      * @param epoch of this record
      */
@@ -107,8 +109,8 @@ record OwnerRecord(
     }
 
     /**
-     * Whether the will is due when its client is back and nobody can tell how its connection ended:
-     * it is taken for lost just now [MQTT-3.1.3-9].
+     * Whether the will is due when its client reconnects and it is unknown how the old connection
+     * ended. The connection is assumed to have been lost just now [MQTT-3.1.3-9].
      */
     boolean isWillDue(boolean sessionEnds) {
         return will != null && (sessionEnds || willDelay() == 0);
@@ -180,7 +182,7 @@ record OwnerRecord(
             fields.with("executor", willPublisher);
         }
         if (will != null && will.username() != null) {
-            // Not part of the seal, which nodes that do not know this field must compute alike.
+            // Not part of the fingerprint, which nodes without this field must compute identically.
             fields.with("will-user", will.username());
         }
         return (will == null ? fields : describe(will, fields)).toString();

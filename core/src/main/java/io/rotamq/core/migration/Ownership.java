@@ -9,25 +9,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That this node owns a session, from when it was acquired: changes of its record follow each
- * other, each under the epoch that the one before made. Owned by the session's shard.
+ * This node's ownership of one session. Changes of the owner record are written one at a time, each
+ * conditional on the epoch of the previous one. Owned by the session's shard.
  *
- * <p>A will is published once in the cluster [MQTT-3.1.2-10] because the registry is the only
- * judge: the will that stood in the record when another node wrote it is that node's, all others
- * are this one's.
+ * <p>A will is published once in the cluster [MQTT-3.1.2-10] because the registry decides who
+ * publishes it: a will that was in the record when another node overwrote it belongs to that node,
+ * and any other belongs to this one.
  */
 final class Ownership implements Registration {
-    /** How long to wait before the registry is asked again, in milliseconds. */
     private static final long RETRY_MILLIS = 500;
 
     private final String clientId;
     private final SessionOwners owners;
     private final MigrationLoop loop;
 
-    /** The first of them is under way. */
+    /** Pending changes; the first is in flight. */
     private final Deque<Step> steps = new ArrayDeque<>(0);
 
-    /** Seals of wills that another node has taken out of the record. */
+    /** Fingerprints of the wills that another node has removed from the record. */
     private final List<Long> takenWills = new ArrayList<>(0);
 
     private OwnerRecord written;
@@ -35,11 +34,11 @@ final class Ownership implements Registration {
     private boolean lost;
     private @Nullable Runnable onSettled;
 
-    /** Whether the first step may have been made already. */
+    /** Whether the first change may already have been applied. */
     private boolean inDoubt;
 
     /**
-     * A change that is to be made.
+     * A pending change of the record.
      *
      * @param record null to remove it
      * @param willFingerprint of a will that is due
@@ -70,7 +69,7 @@ final class Ownership implements Registration {
         return !takenWills.isEmpty();
     }
 
-    /** Whether a change has found that the record is somebody else's, or gone. */
+    /** Whether a write has found that the record belongs to another node, or is gone. */
     boolean isLost() {
         return lost;
     }
@@ -82,14 +81,14 @@ final class Ownership implements Registration {
 
     @Override
     public boolean hasExposed(Will will) {
-        long seal = written.with(0, will).willFingerprint();
-        return seal != 0
-                && (seal == written.willFingerprint()
-                        || seal == sealUnderWay()
-                        || takenWills.contains(seal));
+        long fingerprint = written.with(0, will).willFingerprint();
+        return fingerprint != 0
+                && (fingerprint == written.willFingerprint()
+                        || fingerprint == fingerprintInFlight()
+                        || takenWills.contains(fingerprint));
     }
 
-    private long sealUnderWay() {
+    private long fingerprintInFlight() {
         OwnerRecord next = steps.isEmpty() ? null : steps.element().record();
         return next == null ? 0 : next.willFingerprint();
     }
@@ -106,19 +105,19 @@ final class Ownership implements Registration {
         }
     }
 
-    /** The client that it was acquired for has not been let in: it has no will yet. */
+    /** Removes the will of a client whose connection was not accepted after all. */
     void withdrawWill() {
         record(written.expiry(), null);
     }
 
     @Override
     public void claim(long expiry, Will will, Runnable publish) {
-        long seal = written.with(expiry, will).willFingerprint();
-        owners.dueWills().add(seal);
-        add(new Step(written.with(expiry, null), seal, publish));
+        long fingerprint = written.with(expiry, will).willFingerprint();
+        owners.dueWills().add(fingerprint);
+        add(new Step(written.with(expiry, null), fingerprint, publish));
     }
 
-    /** Whether the session still counts as a replicated source's. */
+    /** Whether the session still belongs to the replicated node that it is migrating from. */
     boolean isProvisional() {
         return written.source() != null;
     }
@@ -142,7 +141,7 @@ final class Ownership implements Registration {
         add(new Step(written.rolledBack(expiry, keepWill ? written.will() : null), 0, null));
     }
 
-    /** The session is over. */
+    /** Removes the record, because the session has ended. */
     void release() {
         add(new Step(null, 0, null));
     }
@@ -152,6 +151,8 @@ final class Ownership implements Registration {
             settle(step);
             return;
         }
+        assert step.record() == null || step.record().serial() == written.serial()
+                : "all changes belong to one acquisition";
         steps.add(step);
         if (steps.size() == 1) {
             owners.changeBegins();
@@ -160,16 +161,17 @@ final class Ownership implements Registration {
     }
 
     private void write() {
+        assert !lost : "a node that has lost a session does not write its record";
         owners.change(
                 clientId,
                 steps.element().record(),
                 epoch,
                 new SessionOwners.Changed() {
                     @Override
-                    public void changed(long made) {
+                    public void changed(long revision) {
                         loop.execute(
                                 () -> {
-                                    done(made);
+                                    done(revision);
                                     next();
                                 });
                     }
@@ -208,11 +210,12 @@ final class Ownership implements Registration {
         }
     }
 
-    private void done(long made) {
+    private void done(long revision) {
+        assert !lost : "a lost ownership is never regained";
         Step step = steps.element();
         OwnerRecord record = step.record();
         inDoubt = false;
-        epoch = made;
+        epoch = revision;
         lost = record == null;
         written = record == null ? written.with(0, null) : record;
         if (written.will() != null) {
@@ -233,20 +236,20 @@ final class Ownership implements Registration {
     private void conflicted(@Nullable OwnerRecord present, long revision) {
         long own = present == null ? 0 : present.lastWriteOf(written.serial(), revision);
         if (own > epoch) {
-            // This node's own write, whose answer did not come.
+            // This node's own write, whose answer was lost.
             done(own);
             next();
             return;
         }
-        forfeit(written.willFingerprint());
+        markWillTaken(written.willFingerprint());
         if (inDoubt && own == 0) {
-            forfeit(sealUnderWay());
+            markWillTaken(fingerprintInFlight());
             takenWills.forEach(_ -> loop.countUncertainWill());
         }
         inDoubt = false;
         written = written.with(written.expiry(), null);
         if (present != null && present.serial() == written.serial()) {
-            // This node was taken for dead: the will is gone, the session is not.
+            // This node was presumed dead: the will is gone, but the session is not.
             epoch = revision;
         } else {
             lost = true;
@@ -257,9 +260,9 @@ final class Ownership implements Registration {
         next();
     }
 
-    private void forfeit(long seal) {
-        if (seal != 0) {
-            takenWills.add(seal);
+    private void markWillTaken(long fingerprint) {
+        if (fingerprint != 0) {
+            takenWills.add(fingerprint);
         }
     }
 }

@@ -22,25 +22,27 @@ final class PeerView {
     }
 
     boolean isReachable(String node) {
-        return cluster.isReachable(node);
+        return cluster.membership().isReachable(node);
     }
 
-    /** Whether the first connection to the node is still to come. */
+    /** Whether the link has yet to reach the node's current process. */
     boolean isExpected(String node) {
-        return cluster.isExpected(node);
+        return cluster.membership().isExpected(node);
     }
 
     /** The incarnation last connected to; 0 if none. */
     long process(String node) {
-        return cluster.process(node);
+        return cluster.membership().incarnation(node);
     }
 
     /** Changes whenever the link goes up or down; no frame is lost in between. */
     long stream(String node) {
-        return cluster.stream(node);
+        return cluster.membership().stream(node);
     }
 
-    /** Milliseconds since the node was last heard; {@link Long#MAX_VALUE} if unknown. */
+    /**
+     * Milliseconds since anything was received from the node; {@link Long#MAX_VALUE} if unknown.
+     */
     long silence(String node) {
         return cluster.ports().link().silence(node);
     }
@@ -56,7 +58,7 @@ final class PeerView {
 
     /** The registered nodes, this one included, sorted; without adopted ones. */
     List<String> live() {
-        List<String> all = new ArrayList<>(cluster.liveNodes());
+        List<String> all = new ArrayList<>(cluster.membership().liveNodes());
         all.add(self());
         all.removeAll(cluster.replicated().adopters().keySet());
         if (!cluster.ports().adopter().isEmpty()) {
@@ -68,7 +70,7 @@ final class PeerView {
 
     /** Whether this view includes that revision of the registry. */
     boolean hasApplied(long revision) {
-        return cluster.hasApplied(revision);
+        return cluster.membership().hasApplied(revision);
     }
 
     /** False if the link does not take the frame now. */

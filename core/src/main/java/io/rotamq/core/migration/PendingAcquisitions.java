@@ -39,10 +39,10 @@ final class PendingAcquisitions {
         ALL,
         /** End the session. */
         CLEAN,
-        /** It is here already, and its will stays in the record. */
+        /** The session is already here, and its will stays in the record. */
         NOTHING,
 
-        /** Everything, for no client, so its will stays in the record. */
+        /** The whole session, with no client connecting, so its will stays in the record. */
         OFFLINE;
 
         boolean hasClient() {
@@ -52,18 +52,18 @@ final class PendingAcquisitions {
 
     /** Receives the result, on the shard. */
     interface Outcome {
-        /** Those who wait do so until {@link #complete}. */
+        /** This node owns the session. Clients keep waiting until {@link #complete}. */
         void owned(
                 String clientId, Ownership ownership, @Nullable OwnerRecord before, FetchMode mode);
 
-        /** Nobody waits any more. */
+        /** The acquisition has failed, and no client waits any more. */
         void refused(String clientId);
 
         /** The acquisition waits for other nodes, whose requests must not wait for it. */
         void waiting(String clientId);
     }
 
-    /** A client, and how it would ask for its session. */
+    /** A waiting client, and the acquisition that it would start itself. */
     private record Waiter(AcquireCallback callback, OwnerRecord wanted, FetchMode mode) {}
 
     boolean has(String clientId) {
@@ -85,10 +85,10 @@ final class PendingAcquisitions {
     }
 
     /**
-     * Gets a session that is here already, stored or handed over, and that nobody {@linkplain #has
-     * waits for}.
+     * Claims a session that is already here, stored or handed over, and that no client {@linkplain
+     * #has waits for}.
      *
-     * @param free whether a record, or that there is none, lets this node have it
+     * @param free tests whether the current record, or its absence, allows the claim
      */
     void claim(
             String clientId,
@@ -136,7 +136,7 @@ final class PendingAcquisitions {
         private final OwnerRecord wanted;
         private final Predicate<@Nullable OwnerRecord> free;
 
-        /** They came later, and try for themselves if this attempt fails. */
+        /** Later clients, which start their own attempts if this one fails. */
         private final List<Waiter> others = new ArrayList<>(0);
 
         private FetchMode mode;
@@ -205,7 +205,8 @@ final class PendingAcquisitions {
         }
 
         /**
-         * Clients are not kept waiting, and the clean start of one that is refused ends nothing.
+         * Refuses the clients instead of keeping them waiting. A refused clean start ends no
+         * session.
          */
         @Override
         public void delayed(String reason) {

@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Retries session frames while the link is full or down. Owned by a shard. */
 final class ReliableSender {
-    /** Bytes of a session that go in one frame. */
+    /** The most bytes of a session in one frame. */
     private static final int CHUNK_BYTES = 256 * 1_024;
 
-    /** The last one is repeated, and so kept small. */
+    /** The last chunk is the one that is repeated, so it is kept small. */
     private static final int LAST_CHUNK_BYTES = 4 * 1_024;
 
-    /** How long a node is tried after the last piece that was new to it, in milliseconds. */
+    /** How long to keep retrying after the last chunk that was sent for the first time. */
     static final long TIMEOUT_MILLIS = 30_000;
 
-    /** The first and the longest pause before a question is repeated, in milliseconds. */
+    /** The initial and the maximum delay before a request is repeated. */
     private static final long REPEAT_MILLIS = 500;
 
     private static final long SLOWEST = 4_000;
 
-    /** Pause before a stream is tried that took nothing, in milliseconds. */
+    /** The delay before retrying a link that accepted nothing. */
     private static final long RETRY_MILLIS = 20;
 
     private final MigrationLoop loop;
@@ -38,12 +38,12 @@ final class ReliableSender {
         this.others = others;
     }
 
-    /** Makes the frame of one piece. */
+    /** Builds the frame for one chunk. */
     interface Framing {
         Frame wrap(List<Luggage.Item> items, boolean last);
     }
 
-    /** Sends a frame once, as soon as the link takes it. */
+    /** Sends a frame once, as soon as the link accepts it. */
     void sendOnce(String to, Frame frame) {
         sendOnce(to, frame, loop.now() + SLOWEST);
     }
@@ -55,16 +55,17 @@ final class ReliableSender {
     }
 
     /**
-     * Sends snapshot in pieces, and asks until the node says what became of it.
+     * Sends a snapshot in chunks, and retries until the node reports the outcome.
      *
-     * @param answered told once; {@link Frame.Verdict#GONE} if that will never be known
+     * @param answered called once; with {@link Frame.Verdict#GONE} if the outcome will never be
+     *     known
      */
     void ask(Request request, Luggage snapshot, Framing framing, Consumer<Frame.Moved> answered) {
         ask(request, frames(snapshot, framing), answered);
     }
 
     /**
-     * The same with any frames: the last is repeated, and all of them only if a stream has broken.
+     * The same for any frames. The last one is repeated; all are resent only after a broken link.
      */
     void ask(Request request, List<Frame> frames, Consumer<Frame.Moved> answered) {
         Transmission transmission = new Transmission(request, frames, answered);
@@ -72,12 +73,12 @@ final class ReliableSender {
         transmission.send();
     }
 
-    /** The answer is of no interest any more. */
+    /** Stops waiting for the answer. */
     void cancel(Request request) {
         end(request);
     }
 
-    /** An answer, to this shard or another. */
+    /** Handles an answer, which may be for another shard. */
     void answered(String from, Frame.Moved answer) {
         Transmission transmission = end(new Request(from, answer.id()));
         if (transmission != null) {
@@ -85,7 +86,7 @@ final class ReliableSender {
         }
     }
 
-    /** Nobody answers for the node any more. */
+    /** Fails the requests to a node that has lost its registration. */
     void peerLost(String node) {
         open.keySet().stream()
                 .filter(each -> each.node().equals(node))

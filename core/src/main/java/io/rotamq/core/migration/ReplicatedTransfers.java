@@ -22,7 +22,10 @@ import java.util.function.Predicate;
  * {@link OwnershipReconciler} resumes the one copy that the record names.
  */
 final class ReplicatedTransfers {
-    /** In place of a will's seal, which is odd: no client is connecting, so the will moves too. */
+    /**
+     * Sent in place of a will's fingerprint, which is always odd: no client is connecting, so the
+     * will migrates too.
+     */
     static final long KEEP_WILL = 2;
 
     /** Leaves room on the link and in the registry for clients that are reconnecting. */
@@ -149,7 +152,7 @@ final class ReplicatedTransfers {
         if (!isFrozen(entry)) {
             return;
         }
-        List<String> successors = router.cluster.successors();
+        List<String> successors = router.cluster.membership().successors();
         if (!successors.isEmpty() && !entry.isSuperseded()) {
             int preferred = successors.indexOf(RendezvousHash.owner(entry.clientId(), successors));
             new Signal(Signal.FETCH_SESSION, 0, entry.clientId())

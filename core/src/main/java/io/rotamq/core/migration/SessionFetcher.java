@@ -12,23 +12,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches newly owned sessions from their previous owners, and settles the wills in their records.
- * Giving up loses the session, so a slow node is awaited and only a silent or unreachable one is
- * not. Owned by the shard of the connecting client.
+ * Fetches newly owned sessions from their previous owners, and decides on the wills in their
+ * records. Giving up loses the session, so it waits for a slow node, but not for a silent or
+ * unreachable one. Owned by the shard of the connecting client.
  */
 final class SessionFetcher {
-    /** Milliseconds between attempts to send the request. */
+    /** The delay between attempts to send the request. */
     private static final long RETRY_MILLIS = 20;
 
-    /** How long a stream that broke may take to come back, in milliseconds. */
+    /** How long a broken link may take to come back. */
     private static final long RECONNECT_MILLIS = 300;
 
-    /** Milliseconds between liveness checks, and between repeated requests. */
+    /** The interval of liveness checks and of repeated requests. */
     private static final long POLL_MILLIS = 100;
 
     private static final long REMIND = 500;
 
-    /** How long a session is waited for that is promised, in milliseconds. */
+    /** The longest wait for a session whose owner has accepted the request. */
     private static final long MAXIMUM_WAIT_MILLIS = 300_000;
 
     private final MigrationLoop loop;
@@ -39,7 +39,7 @@ final class SessionFetcher {
     private final Map<Request, Fetch> open = new LinkedHashMap<>();
 
     /**
-     * @param timeout milliseconds for which a node may say nothing
+     * @param timeout milliseconds for which a node may be silent
      */
     SessionFetcher(
             MigrationLoop loop,
@@ -54,21 +54,21 @@ final class SessionFetcher {
         this.timeout = timeout;
     }
 
-    /** Told once how it ended. */
+    /** Receives the outcome, once. */
     interface Found {
         /**
-         * The will has been seen to by now.
+         * Called after the will has been handled.
          *
-         * @param snapshot null if there is no session to be had; else the request has to get a
-         *     verdict
+         * @param snapshot null if no session is available; otherwise the request must be answered
+         *     with a verdict
          */
         void found(Request request, @Nullable Luggage snapshot);
     }
 
     /**
-     * Asks the node that a record named.
+     * Requests a session from the node named in its previous record.
      *
-     * @param clean whether the session is to end there
+     * @param clean whether that node should discard the session
      */
     void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
         Frame.Take question =
@@ -107,7 +107,7 @@ final class SessionFetcher {
         fetch.look();
     }
 
-    /** A piece of a session that was asked for. */
+    /** Handles a chunk of a requested session. */
     void received(String from, Frame.Session chunk) {
         Request request = new Request(from, chunk.id());
 
@@ -117,12 +117,12 @@ final class SessionFetcher {
         } else if (chunk.last()
                 && !chunk.items().isEmpty()
                 && !replies.repeat(request, true, sender)) {
-            // An earlier process asked.
+            // The request came from an earlier process of this node.
             sender.sendOnce(from, new Frame.Moved(chunk.id(), Frame.Verdict.GONE, 0));
         }
     }
 
-    /** What was asked of a node that is gone is never answered. */
+    /** Gives up the requests to a node that has lost its registration. */
     void peerLost(String node) {
         open.values().stream()
                 .filter(each -> each.request.node().equals(node))
@@ -142,10 +142,10 @@ final class SessionFetcher {
         private @Nullable Timer timer;
         private long looked = begun;
 
-        /** When the node was last known to be there. */
+        /** When the node was last known to be alive. */
         private long alive = begun;
 
-        /** When it last said anything about this session. */
+        /** When it last sent a frame about this session. */
         private long answered = begun;
 
         private boolean asked;
@@ -165,7 +165,7 @@ final class SessionFetcher {
         void look() {
             long now = loop.now();
             if (failed != null && others.process(request.node()) != process) {
-                // Pieces from two processes would not make one snapshot.
+                // Chunks from two processes would not form one snapshot.
                 giveUp();
                 return;
             }
@@ -239,7 +239,7 @@ final class SessionFetcher {
             boolean none = chunk.last() && chunk.items().isEmpty();
             Luggage snapshot = chunk.last() && !none ? Luggage.read(items) : null;
             if (snapshot == null && !none) {
-                // More is to come; what a stream lost is sent again.
+                // More chunks follow; those lost with a broken link are resent.
                 return;
             }
             if (snapshot != null) {
@@ -249,7 +249,10 @@ final class SessionFetcher {
             found.found(request, snapshot);
         }
 
-        /** The node does not answer: unless it is replicated, its client is served without it. */
+        /**
+         * The node does not answer. Unless it is replicated, the client continues without its
+         * session.
+         */
         void giveUp() {
             replies.refuse(request, sender);
             end(before.isWillDue(question.discard()));

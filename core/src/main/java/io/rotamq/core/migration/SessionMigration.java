@@ -153,12 +153,12 @@ public final class SessionMigration {
      */
     public boolean handOver() {
         inbound.close();
-        if (router.cluster.settings().replicated() && !router.cluster.isLast()) {
+        if (router.cluster.settings().replicated() && !router.cluster.membership().isLast()) {
             return replicated.handOver(this::isReady)
                     && isIdle()
                     && (loop.index() > 0 || router.orphans.isIdle());
         }
-        return (router.cluster.isLast() || handover.proceed()) && isIdle();
+        return (router.cluster.membership().isLast() || handover.proceed()) && isIdle();
     }
 
     private boolean isReady(SessionEntry entry) {

@@ -20,11 +20,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node owns the session of which client, as the registry says. Any thread: what is known is
- * one map, answers come on the registry's threads.
+ * The cluster-wide map from client identifiers to the nodes that own their sessions, as the
+ * registry reports it, and the writes of owner records. Any thread; callbacks run on the registry's
+ * threads.
  */
 final class SessionOwners implements OwnerListener {
-    /** Spreads serials over all numbers. */
+    /** Spreads serials over the whole range of long. */
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
     private final String self;
@@ -35,7 +36,7 @@ final class SessionOwners implements OwnerListener {
     private final DueWills dueWills = new DueWills();
     private final AtomicLong serials;
 
-    /** Ownerships that have something to write. */
+    /** The number of ownerships with pending writes. */
     private final AtomicInteger changing = new AtomicInteger();
 
     private volatile Listener listener = Listener.NOBODY;
@@ -44,7 +45,7 @@ final class SessionOwners implements OwnerListener {
     /** Actions that wait for the first snapshot; guarded by this. */
     private final List<Runnable> early = new ArrayList<>();
 
-    /** The latest revision that was told; the registry's thread only. */
+    /** The latest reported revision. Confined to the registry's thread. */
     private long latest;
 
     private final AtomicInteger wipes = new AtomicInteger();
@@ -59,10 +60,10 @@ final class SessionOwners implements OwnerListener {
     }
 
     /**
-     * What is known of an owner.
+     * The cached summary of an owner record.
      *
      * @param epoch revision of the record
-     * @param willPublished whether the node was taken for dead, and the will published
+     * @param willPublished whether the node was presumed dead and the will published
      * @param rolledBack whether another node wrote it, after a failed migration
      * @param move null unless the session is being fetched from a replicated node
      */
@@ -74,7 +75,7 @@ final class SessionOwners implements OwnerListener {
             boolean hasWill,
             boolean rolledBack,
             @Nullable Move move) {
-        /** The node whose copy of the session counts. */
+        /** The node that has the authoritative copy of the session. */
         String holder() {
             return move == null ? node : move.source();
         }
@@ -96,7 +97,7 @@ final class SessionOwners implements OwnerListener {
      */
     private record InFlight(int writes, long removed) {}
 
-    /** Hears what others do to records; on the registry's thread. */
+    /** Notified of other nodes' changes to records, on the registry's thread. */
     interface Listener {
         Listener NOBODY = new Listener() {};
 
@@ -104,18 +105,18 @@ final class SessionOwners implements OwnerListener {
         default void changed(String clientId) {}
 
         /**
-         * All that is known was replaced.
+         * A snapshot has replaced all records.
          *
-         * @param wiped whether the registry has lost its data, so that no epoch of before counts
+         * @param wiped whether the registry has lost its data, so that earlier epochs are invalid
          */
         default void replaced(boolean wiped) {}
     }
 
-    /** What became of a change of a record that this node wrote. */
+    /** The outcome of this node's write of a record. */
     interface Changed {
         void changed(long epoch);
 
-        /** It is not as it was at that epoch: what is there now. */
+        /** The record no longer has the expected epoch; passes its current value and epoch. */
         void conflicted(@Nullable OwnerRecord present, long epoch);
 
         void failed(String reason);
@@ -209,7 +210,7 @@ final class SessionOwners implements OwnerListener {
         return record.node().equals(self) && record.incarnation() == incarnation;
     }
 
-    /** Whether the will is due that a record of this node held, of a session that is over. */
+    /** Whether a will is due that was left in this node's record of an ended session. */
     boolean leftWillDue(OwnerRecord own, boolean clean) {
         return isOfThisProcess(own) ? dueWills.take(own.willFingerprint()) : own.isWillDue(clean);
     }
@@ -240,7 +241,7 @@ final class SessionOwners implements OwnerListener {
      * Changes the record of a session.
      *
      * @param record null to remove it
-     * @param epoch that the record has to have
+     * @param epoch the epoch that the record must have
      */
     void change(String clientId, @Nullable OwnerRecord record, long epoch, Changed changed) {
         String value = record == null ? null : record.toString();
@@ -326,7 +327,7 @@ final class SessionOwners implements OwnerListener {
                 });
     }
 
-    /** What {@link SessionOwners#read} found. */
+    /** The outcome of {@link SessionOwners#read}. */
     interface Read {
         void found(@Nullable OwnerRecord record, long epoch);
 
@@ -381,7 +382,7 @@ final class SessionOwners implements OwnerListener {
         }
     }
 
-    /** What is newer stays: answers and changes come on different threads. */
+    /** Keeps the newer entry, because answers and watch events arrive on different threads. */
     private void learn(String clientId, Known now) {
         known.merge(clientId, now, (a, b) -> a.epoch() > b.epoch() ? a : b);
     }

@@ -55,7 +55,7 @@ final class ShutdownHandover {
 
     /** Offers more sessions; true once all are accepted. */
     boolean proceed() {
-        boolean hasSuccessor = !cluster.successors().isEmpty();
+        boolean hasSuccessor = !cluster.membership().successors().isEmpty();
         for (SessionEntry entry : sessions.all()) {
             if (!hasSuccessor || offers.size() >= MAXIMUM_OFFERS || bytes() >= MAXIMUM_BYTES) {
                 break;
@@ -105,7 +105,7 @@ final class ShutdownHandover {
 
     private void offer(SessionEntry entry, int refusals) {
         String clientId = entry.clientId();
-        List<String> successors = cluster.successors();
+        List<String> successors = cluster.membership().successors();
         if (successors.isEmpty()) {
             Offer unsent = new Offer(entry, new Request("", loop.request()), 0, refusals);
             offers.put(clientId, unsent);

@@ -70,7 +70,9 @@ final class StoredForwarding {
         void begin() {
             SessionOwners.Known owner = router.owners.owner(entry.clientId());
             crossing.flush(
-                    Math.max(router.cluster.revision(), owner == null ? 0 : owner.epoch()),
+                    Math.max(
+                            router.cluster.membership().revision(),
+                            owner == null ? 0 : owner.epoch()),
                     this::routesUpdated);
             next();
         }

@@ -10,10 +10,10 @@ import java.util.SequencedMap;
  * memory and all be in doubt after a crash. Owned by a shard.
  */
 final class TransferQueue {
-    /** Bytes under way to one node from which on the next session waits. */
+    /** With this many bytes in flight to one node, the next session waits. */
     private static final long WINDOW = 4L << 20;
 
-    /** A session with no more bytes waits for none. */
+    /** Sessions up to this size are sent without waiting. */
     private static final long SMALL = 16L << 10;
 
     private final MigrationLoop loop;
@@ -25,16 +25,16 @@ final class TransferQueue {
 
     /** Sends a session. */
     interface Transfer {
-        /** It is its turn, until it runs {@code done}. */
+        /** Starts the transfer, which must run {@code done} when it ends. */
         void begin(Runnable done);
 
-        /** Its turn never comes. */
+        /** The transfer is cancelled before it started. */
         void abandon();
     }
 
     private record Turn(long bytes, Transfer transfer) {}
 
-    /** Begins a transfer of about so many bytes, now or when there is room. */
+    /** Starts a transfer of about this many bytes, now or when the window has room. */
     void add(Request request, long bytes, Transfer transfer) {
         if (bytes <= SMALL) {
             transfer.begin(() -> {});
@@ -45,7 +45,7 @@ final class TransferQueue {
         line.advance();
     }
 
-    /** The node has gone on without a session, which may wait here. */
+    /** The node has continued without the session, so its queued transfer is cancelled. */
     void refused(Request request) {
         Line line = lines.get(request.node());
         Turn turn = line == null ? null : line.waiting.remove(request);
@@ -54,7 +54,7 @@ final class TransferQueue {
         }
     }
 
-    /** The process that asked is gone, or given up. */
+    /** Cancels the transfers to a process that is gone or has timed out. */
     void peerLost(String node) {
         Line line = lines.remove(node);
         while (line != null && !line.waiting.isEmpty()) {

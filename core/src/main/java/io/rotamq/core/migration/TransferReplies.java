@@ -30,7 +30,7 @@ final class TransferReplies {
         sender.sendOnce(to, verdict);
     }
 
-    /** It is certain that nothing of it is taken. */
+    /** Refuses a transfer of which nothing has been accepted. */
     void refuse(Request request, ReliableSender sender) {
         give(request.node(), new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0), sender);
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a client may connect. Called on the loop of the connection: must not block. */
 @FunctionalInterface
 public interface Authenticator {
-    /** Accepts everybody. */
+    /** Accepts every client. */
     Authenticator ACCEPT_ALL = (connect, info) -> Result.ACCEPTED;
 
     Result authenticate(Connect connect, ConnectionInfo info);

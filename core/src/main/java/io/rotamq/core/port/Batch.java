@@ -8,13 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Changes that a {@link Store} makes together or not at all, in their order. Kept in one array that
- * grows and is used again, so that a change costs no object: {@link #put(Kind)}, the parts of the
- * key, {@link #value()}, the parts of the value, {@link #end()}. Numbers are big-endian, so that
- * keys made of them sort like them.
+ * Changes that a {@link Store} applies atomically and in order. They are encoded into one reusable
+ * array, so that a change allocates nothing: call {@link #put(Kind)}, write the key, call {@link
+ * #value()}, write the value, call {@link #end()}. Numbers are big-endian, so keys sort
+ * numerically.
  *
- * <p>Belongs to one thread; from {@link Store#write} until its {@link Store.Commit} is told to the
- * store, and whoever touches it meanwhile is told so.
+ * <p>Owned by one thread, except that the store owns it from {@link Store#write} until the {@link
+ * Store.Commit} is called. Changing it during that time throws.
  */
 public final class Batch {
     private static final VarHandle LONG = view(long[].class);
@@ -26,7 +26,7 @@ public final class Batch {
     private static final byte DELETE = 1;
     private static final byte DELETE_RANGE = 2;
 
-    /** An array beyond this is not kept for the next use. */
+    /** A larger array is released when the batch is cleared. */
     private static final int KEPT = 1 << 19;
 
     private static final int INITIAL = 512;
@@ -38,24 +38,26 @@ public final class Batch {
     private int puts;
     private boolean essential;
 
-    /** Where the length of the part being written goes; {@link #NONE} between entries. */
+    /**
+     * The offset of the length of the key or value being written; {@link #NONE} between entries.
+     */
     private int part = NONE;
 
     private boolean inKey;
     private volatile boolean lent;
 
-    /** What is done with the changes. The array is the batch's: copy what should stay. */
+    /** Receives the changes. The array belongs to the batch: copy what must be kept. */
     public interface Visitor {
-        /** An entry to store; the value lies at {@code value} of the same array. */
+        /** An entry to store. Key and value are ranges of the array. */
         void put(Kind kind, byte[] array, int key, int keyLength, int value, int valueLength);
 
         void delete(Kind kind, byte[] array, int key, int keyLength);
 
-        /** All entries from one key to before another. */
+        /** Deletes a range of keys; its end is exclusive. */
         void deleteRange(Kind kind, byte[] array, int from, int fromLength, int to, int toLength);
     }
 
-    /** Stores an entry, in place of what has the same key. */
+    /** Stores an entry, replacing one with the same key. */
     public Batch put(Kind kind, byte[] key, byte[] value) {
         return put(kind).bytes(key).value().bytes(value).end();
     }
@@ -65,7 +67,9 @@ public final class Batch {
         return delete(kind).bytes(key).end();
     }
 
-    /** Removes all entries from a key to before another; cheap however many there are. */
+    /**
+     * Removes the entries from {@code from} up to, but excluding, {@code to}; cheap for any number.
+     */
     public Batch deleteRange(Kind kind, byte[] from, byte[] to) {
         begin(DELETE_RANGE, kind);
         return bytes(from).value().bytes(to).end();
@@ -133,7 +137,7 @@ public final class Batch {
         return this;
     }
 
-    /** Seven bits a byte, the lowest first: short where numbers are small. Does not sort. */
+    /** Seven bits per byte, lowest first. Compact for small numbers, but does not sort. */
     public Batch varint(long value) {
         room(10);
         long rest = value;
@@ -156,14 +160,14 @@ public final class Batch {
         return this;
     }
 
-    /** The text alone, without its length. */
+    /** The string's bytes, without a length prefix. */
     public Batch utf8(String text) {
         return bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * The batch only keeps the books of what is stored already: a store that is nearly full takes
-     * it all the same.
+     * Marks the batch as bookkeeping for data that is already stored, so that a nearly full store
+     * still accepts it.
      */
     public Batch essential() {
         mine();
@@ -171,7 +175,7 @@ public final class Batch {
         return this;
     }
 
-    /** Whether a store that is nearly full should take it. */
+    /** Whether a nearly full store should accept it. */
     public boolean isTakenWhenNearlyFull() {
         return essential || puts == 0;
     }
@@ -184,12 +188,12 @@ public final class Batch {
         return size == 0;
     }
 
-    /** How many bytes it holds, with some for each entry. */
+    /** Its size in bytes, including each entry's overhead. */
     public int size() {
         return size;
     }
 
-    /** Makes it empty, to be used again. */
+    /** Empties it for reuse. */
     public void clear() {
         mine();
         if (bytes.length > KEPT) {
@@ -203,7 +207,7 @@ public final class Batch {
         inKey = false;
     }
 
-    /** For stores: from now on nobody else may change the batch. */
+    /** For stores: locks the batch against changes. */
     public void lend() {
         mine();
         if (part != NONE) {
@@ -212,12 +216,12 @@ public final class Batch {
         lent = true;
     }
 
-    /** For stores, before the commit is told: the batch is its owner's again. */
+    /** For stores: unlocks the batch, before its commit callback runs. */
     public void giveBack() {
         lent = false;
     }
 
-    /** Shows the changes in their order. */
+    /** Visits the changes in order. */
     public void forEach(Visitor visitor) {
         int at = 0;
         while (at < size) {

@@ -7,8 +7,8 @@ public interface Clock {
     long millis();
 
     /**
-     * Milliseconds since 1970, for what outlives the process; may be set forwards and backwards.
-     * Without a store or other nodes nobody asks.
+     * Milliseconds since 1970, for stored times and for other nodes. May jump in either direction.
+     * A standalone node without a store does not need it.
      */
     default long wallMillis() {
         return millis();

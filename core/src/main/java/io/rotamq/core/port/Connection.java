@@ -89,8 +89,8 @@ public interface Connection {
     void close();
 
     /**
-     * Hands the network connection to another shard, which accepts it anew, receives {@code
-     * connect} and goes on with the bytes that came behind it. This object is dead afterwards.
+     * Moves the network connection to another shard, which accepts it, receives {@code connect} and
+     * continues with the bytes after it. This object must not be used afterwards.
      */
     void moveTo(int shard, Connect connect);
 

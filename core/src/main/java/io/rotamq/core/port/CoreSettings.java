@@ -3,7 +3,7 @@ package io.rotamq.core.port;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Everything an operator can choose about the core. */
+/** The configuration of the core. */
 public record CoreSettings(
         int shards,
         Protocol protocol,
@@ -20,7 +20,7 @@ public record CoreSettings(
         this(shards, protocol, limits, sessions, sharing, Tolerance.DEFAULTS);
     }
 
-    /** Modest limits and the documented defaults, on so many shards. */
+    /** The documented defaults with modest limits, for this number of shards. */
     public static CoreSettings defaults(int shards) {
         return new CoreSettings(
                 shards,
@@ -57,12 +57,12 @@ public record CoreSettings(
     }
 
     /**
-     * Bounds of the whole node.
+     * Limits of the whole node.
      *
-     * @param memory bytes of messages that may wait in queues and backlogs
-     * @param mailbox messages that may wait for another shard before reading pauses
-     * @param connectTimeout milliseconds until a CONNECT must have arrived
-     * @param maximumSubscriptions of one session, shared ones included
+     * @param memory bytes of messages in queues and backlogs
+     * @param mailbox messages queued for another shard before reading pauses
+     * @param connectTimeout milliseconds within which a CONNECT must arrive
+     * @param maximumSubscriptions per session, including shared ones
      * @param maximumClientIdLength in bytes
      * @param sysInterval milliseconds between two publications of {@code $SYS}; 0 for none
      */
@@ -81,13 +81,13 @@ public record CoreSettings(
     }
 
     /**
-     * Bounds of each session.
+     * Limits of each session.
      *
      * @param maximumExpiry longest session expiry granted, in seconds; 0xFFFFFFFF for never
      * @param maximumInflight deliveries in flight, whatever Receive Maximum the client announces
-     * @param maximumQueuedAge milliseconds that a message may wait since it arrived; 0 for any
-     * @param dropOldest whether the oldest or the newest message goes when a queue is full
-     * @param memory bytes of all sessions together, their messages aside
+     * @param maximumQueuedAge milliseconds that a message may stay queued; 0 for no limit
+     * @param dropOldest whether a full queue drops its oldest or its newest message
+     * @param memory bytes of all sessions together, excluding their messages
      */
     public record Sessions(
             long maximumExpiry,

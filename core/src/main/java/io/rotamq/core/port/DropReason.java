@@ -10,19 +10,19 @@ public enum DropReason {
     SLOW_READER,
     /** The queue of a session is full. */
     QUEUE_FULL,
-    /** It waited in the queue of a session for longer than is allowed. */
+    /** Queued in a session for longer than the age limit. */
     QUEUED_TOO_LONG,
     /** The message expired before its delivery began. */
     EXPIRED,
     /** Larger than the subscriber's Maximum Packet Size. */
     TOO_LARGE,
-    /** QoS 0 for a group of which no member can take it now. */
+    /** QoS 0 for a group in which no member is available. */
     NO_MEMBER,
-    /** The oldest message of a full backlog made room. */
+    /** The oldest message of a full backlog was evicted. */
     BACKLOG_FULL,
-    /** The oldest message of a full lane, of one routing key, made room. */
+    /** The oldest message of a full per-key queue was evicted. */
     LANE_FULL,
-    /** No member of the group takes messages of this routing key. */
+    /** No member of the group accepts this routing key. */
     KEY_FILTERED,
     /** Refused because the backlog is full and the group's policy is reject_new. */
     BACKLOG_REJECTED,
@@ -30,7 +30,7 @@ public enum DropReason {
     GROUP_ENDED,
     /** A member answered with a reason code of 0x80 or above. */
     NEGATIVE_ACK,
-    /** A QoS 2 delivery was in progress when its session ended: nobody else may get it. */
+    /** A QoS 2 delivery was in progress when its session ended, so no other member may get it. */
     QOS2_SESSION_ENDED,
     /** Queued or in flight for a plain subscription when the session ended. */
     SESSION_ENDED,
@@ -44,9 +44,9 @@ public enum DropReason {
     STORAGE,
     /** A retained message was not stored because the store is full. */
     RETAINED_FULL,
-    /** Another node may have had it when it was lost, and it must not come twice. */
+    /** A lost node may have delivered it, and it must not be delivered twice. */
     UNCERTAIN,
-    /** For plain subscribers of another node that was lost, or could not be reached for long. */
+    /** For plain subscribers of another node that was lost or unreachable for too long. */
     PEER_LOST,
     /** Its delivery attempts are used up, and no dead-letter subscription took it. */
     MAX_ATTEMPTS,

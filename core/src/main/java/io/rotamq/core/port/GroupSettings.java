@@ -3,8 +3,8 @@ package io.rotamq.core.port;
 /**
  * How one share group behaves.
  *
- * @param rule what gave it these settings, for people: {@code default}, or the rule's patterns
- * @param maximumMembers sessions that may be in the group; a further one is refused
+ * @param rule the origin of these settings, for display: {@code default}, or the rule's patterns
+ * @param maximumMembers the limit on the group's sessions; further ones are refused
  * @param retry what happens to messages that members fail to acknowledge
  */
 public record GroupSettings(
@@ -24,7 +24,7 @@ public record GroupSettings(
                     1 << 20,
                     RetryPolicy.DEFAULTS);
 
-    /** Of a group that redelivers at once, however often. */
+    /** With immediate and unlimited redelivery. */
     public GroupSettings(
             String rule,
             Choice choice,
@@ -62,25 +62,25 @@ public record GroupSettings(
     }
 
     /**
-     * A strategy and what it needs.
+     * A strategy and its options.
      *
-     * @param initialPick of {@code STICKY}
-     * @param key of {@code KEY_SHARED}
+     * @param initialPick for {@code STICKY}
+     * @param key for {@code KEY_SHARED}
      */
     public record Choice(StrategyName strategy, InitialPick initialPick, RoutingKey key) {
         public static final Choice DEFAULT = of(StrategyName.ROUND_ROBIN_PER_GROUP);
 
-        /** A strategy with its usual options. */
+        /** A strategy with its default options. */
         public static Choice of(StrategyName strategy) {
             return new Choice(strategy, InitialPick.RANDOM, RoutingKey.BY_CLIENT_ID);
         }
     }
 
-    /** What becomes of the turn of a member whose connection is lost. */
+    /** Whether an offline member is still assigned messages. */
     public enum OfflineMembers {
-        /** It has none; what it had not acknowledged goes back to the group at once. */
+        /** It is skipped, and its unacknowledged messages return to the group at once. */
         SKIP,
-        /** A persistent member keeps it; its share waits for it until its session ends. */
+        /** A persistent member keeps its share, which is queued until its session ends. */
         KEEP
     }
 
@@ -92,13 +92,12 @@ public record GroupSettings(
     }
 
     /**
-     * Bounds of what waits.
+     * Limits of a group's backlog.
      *
      * @param maximumMessages in the whole group
      * @param maximumBytes in the whole group
-     * @param maximumLaneMessages of one routing key
-     * @param highWater messages in the backlog from which on {@code SLOW} withholds
-     *     acknowledgements
+     * @param maximumLaneMessages in the queue of one routing key
+     * @param highWater the backlog size at which {@code SLOW} starts withholding acknowledgements
      * @param slowLimit milliseconds after which {@code SLOW} becomes {@code DROP_OLDEST}
      */
     public record BacklogLimits(

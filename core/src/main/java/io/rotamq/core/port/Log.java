@@ -4,21 +4,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the order of their offsets, without gaps, written by one owner at a time. An owner has
- * an epoch; once a higher epoch took the log over, nothing of a lower one enters it any more. May
- * be called by any thread; answers come in order on threads of the log, and neither wait nor write.
+ * An append-only log of records with consecutive offsets, written by one owner at a time. Each
+ * owner has an epoch; after a takeover, writes of lower epochs are refused. Any thread may call it.
+ * Callbacks run in order on the log's threads, and must neither block nor write.
  */
 public interface Log {
-    /** Why something was not done. */
+    /** Why an operation was refused. */
     sealed interface Refusal {
-        /** The epoch is not that of the owner, which is told: somebody took the log over. */
+        /** Another owner has taken the log over; {@code epoch} is that owner's. */
         record Fenced(long epoch) implements Refusal {}
 
-        /** As for a batch of a {@link Store}. */
+        /** The write failed, as a batch of a {@link Store} can. */
         record Failed(Store.Failure failure) implements Refusal {}
     }
 
-    /** Hears once the offset of a first record, or where a log ends. */
+    /** Receives the offset that results from an operation, or its refusal. Called once. */
     interface Answer {
         void done(long offset);
 
@@ -28,13 +28,13 @@ public interface Log {
     /** A record that was read. */
     record Entry(long offset, byte[] record) {}
 
-    /** Hears once what was read. */
+    /** Receives the result of a read. Called once. */
     interface Reading {
         /**
-         * What there is.
+         * The records that were read.
          *
-         * @param end the offset that the next record will get: nothing below it is missing but what
-         *     was trimmed
+         * @param end the offset of the next record to be appended; all lower ones exist unless
+         *     trimmed
          */
         void read(List<Entry> entries, long end);
 
@@ -42,12 +42,12 @@ public interface Log {
     }
 
     /**
-     * How far a reader is.
+     * A reader's progress.
      *
      * @param position everything before this offset is acknowledged
-     * @param acknowledged bit n (the lowest of each word first) says that {@code position + n} is
-     *     too; the array is nobody's to change
-     * @param state whatever else the reader keeps, opaque to the log
+     * @param acknowledged bit n (the lowest of each word first) is set if {@code position + n} is
+     *     acknowledged too; the array must not be modified
+     * @param state the reader's other state, opaque to the log
      */
     record Cursor(long position, long[] acknowledged, byte[] state) {
         public Cursor(long position, long[] acknowledged) {
@@ -55,7 +55,7 @@ public interface Log {
         }
     }
 
-    /** Hears once where a cursor is. */
+    /** Receives a cursor. Called once. */
     interface CursorReading {
         void read(@Nullable Cursor cursor);
 
@@ -63,14 +63,15 @@ public interface Log {
     }
 
     /**
-     * Makes an owner of this epoch, for good and durably; all that lower epochs appended comes
-     * before the answer, which is where the log ends.
+     * Durably makes this epoch the owner. Answers with the end of the log, which includes every
+     * append of lower epochs.
      *
-     * @param epoch from 1, above that of each owner before, else {@link Refusal.Fenced}
+     * @param epoch at least 1 and above all earlier owners' epochs; otherwise {@link
+     *     Refusal.Fenced}
      */
     void takeover(long epoch, Answer answer);
 
-    /** Appends the records together or not at all; the answer is the offset of the first. */
+    /** Appends the records atomically; the answer is the offset of the first. */
     void append(long epoch, List<byte[]> records, Answer answer);
 
     /** Reads records from an offset, or from the first that was not trimmed. */
@@ -85,15 +86,15 @@ public interface Log {
     }
 
     /**
-     * Forgets what is before an offset; never beyond the end. The answer is the first offset that
-     * is left.
+     * Deletes the records before an offset, at most up to the end. The answer is the first
+     * remaining offset.
      */
     void trim(long epoch, long to, Answer answer);
 
-    /** Remembers how far a reader is; the answer is its position. */
+    /** Saves a reader's cursor; the answer is its position. */
     void saveCursor(long epoch, String name, Cursor cursor, Answer answer);
 
-    /** Where a reader is; {@code null} if it was never saved. */
+    /** Reads a cursor; {@code null} if it was never saved. */
     void cursor(String name, CursorReading reading);
 
     /** Frees the space of a cursor whose name will not be used again. */

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of messages the node may hold in queues, backlogs and windows; shared by all
- * shards. Small messages are charged only while they wait, so the word is not touched on the fast
- * path.
+ * The limit on the bytes of messages in a node's queues, backlogs and windows, shared by all
+ * shards. Small messages are charged only while they are queued, so the fast path does not touch
+ * the shared counter.
  */
 public final class MemoryBudget {
     private static final long GUARANTEED_ONLINE = 512 * 1024;
@@ -52,7 +52,7 @@ public final class MemoryBudget {
         return Math.min(limit / 64, online ? GUARANTEED_ONLINE : GUARANTEED_OFFLINE);
     }
 
-    /** Whether so many bytes more may be held; charges them if so. */
+    /** Charges the bytes if they fit; false if they do not. */
     public boolean reserve(long bytes) {
         if (used.addAndGet(bytes) > limit) {
             used.addAndGet(-bytes);
@@ -61,14 +61,12 @@ public final class MemoryBudget {
         return true;
     }
 
-    /**
-     * Whether so many bytes more may be held. Shards that ask at the same time may all be told so.
-     */
+    /** Whether the bytes would fit. Concurrent callers may all get true. */
     public boolean hasRoomFor(long bytes) {
         return used.get() + bytes <= limit;
     }
 
-    /** Charges bytes of messages that are held already, whatever the limit. */
+    /** Charges the bytes of messages that are already held, regardless of the limit. */
     public void charge(long bytes) {
         if (bytes != 0) {
             used.addAndGet(bytes);
@@ -79,17 +77,19 @@ public final class MemoryBudget {
         charge(-bytes);
     }
 
-    /** Whether so little is left that what waits should not grow. */
+    /** Whether so little is left that queues should stop growing. */
     public boolean isExhausted() {
         return used.get() > limit - limit / 16;
     }
 
-    /** Whether lagging subscribers must stop growing, lest they overdraw it for everybody. */
+    /**
+     * Whether lagging subscribers must stop growing, before the budget is overdrawn for everyone.
+     */
     public boolean isNearlyOverdrawn() {
         return used.get() > limit + limit / 5 * 2;
     }
 
-    /** Whether windows, which are charged without asking, hold far more than all should. */
+    /** Whether usage is far above the limit, as it can be because windows are always charged. */
     public boolean isOverdrawn() {
         return used.get() > limit + limit / 2;
     }
@@ -99,7 +99,7 @@ public final class MemoryBudget {
         return used.get() - limit > limit - limit / 4;
     }
 
-    /** Whether more than half is used. Below that nobody is near its {@link #quota}. */
+    /** Whether more than half is used. Below that no consumer is near its {@link #quota}. */
     public boolean isUnderPressure() {
         return used.get() > limit / 2;
     }

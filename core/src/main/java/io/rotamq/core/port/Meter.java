@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The counters of one shard. Written by the shard's loop alone, without a locked instruction; read
- * by anybody, a moment late. Drops and refusals also go to the {@link EventLog}, so none can be
- * counted without being logged; drops also go to the {@link Tracer}.
+ * The counters of one shard. Written only by the shard's loop, without atomic updates; other
+ * threads may read slightly stale values. Drops and refusals also go to the {@link EventLog}, so
+ * none can be counted without being logged; drops also go to the {@link Tracer}.
  */
 @SuppressWarnings("EnumOrdinal") // indexes of arrays that live as long as the process
 public final class Meter {
@@ -103,7 +103,7 @@ public final class Meter {
     }
 
     /**
-     * Counts, logs and traces the loss of a message that is at hand.
+     * Counts, logs and traces the loss of one message.
      *
      * @param client its recipient, if it has one
      */

@@ -2,7 +2,7 @@ package io.rotamq.core.port;
 
 import java.util.Locale;
 
-/** What the broker refused a client. */
+/** The client operation that the broker refused. */
 public enum Operation {
     CONNECT("connect_refused"),
     PUBLISH("publish_refused"),

@@ -3,9 +3,9 @@ package io.rotamq.core.port;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The surroundings of a node's core.
+ * The implementations of the core's ports for one node.
  *
- * @param store null if nothing is to outlive the process
+ * @param store null if nothing is persistent
  */
 public record Ports(
         Clock clock,
@@ -24,7 +24,7 @@ public record Ports(
         this(clock, waker, authenticator, authorizer, store, EventLog.NONE);
     }
 
-    /** Of a node that stores nothing. */
+    /** For a node without a store. */
     public Ports(Clock clock, Waker waker, Authenticator authenticator, Authorizer authorizer) {
         this(clock, waker, authenticator, authorizer, null);
     }

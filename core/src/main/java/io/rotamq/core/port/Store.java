@@ -4,38 +4,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durable entries, each under a key of its kind. Keys of a kind sort as unsigned bytes.
+ * A durable key-value store with several kinds of entries. Keys of a kind sort as unsigned bytes.
  *
- * <p>What is written is told to the {@link Commit} once a crash can no longer take it back. Batches
- * are applied in the order in which they were handed over, each as a whole or not at all, and told
- * in that order. {@code write}, {@code read} and {@code get} may be called by any thread and do not
- * wait for the disk; their answers come on threads of the store, which have others to answer: an
- * answer is passed on to where it belongs, and neither waits nor writes. (Once the store is closed
- * they may come at once, on the caller's.)
+ * <p>A {@link Commit} is notified once its batch would survive a crash. Batches are atomic, and are
+ * applied and notified in the order of submission. Any thread may call {@code write}, {@code read}
+ * and {@code get}, which do not wait for the disk. Their callbacks run on the store's threads and
+ * must neither block nor write. After the store is closed, they may run on the caller's thread.
  */
 public interface Store {
-    /** What sorts of entries there are; the labels are names on disk and never change. */
+    /** The kinds of entries. The labels are stored on disk and never change. */
     enum Kind {
         SESSION("session"),
         SUBSCRIPTION("subscription"),
-        /** Messages, once however many sessions and groups refer to them. */
+        /** Messages, each stored once however many sessions and groups refer to it. */
         MESSAGE("message"),
-        /** What waits for a session or is in flight to it. */
+        /** Messages queued for a session or in flight to it. */
         DELIVERY("delivery"),
-        /** QoS 2 publishes of a session that are not released. */
+        /** QoS 2 publishes of a session that await their PUBREL. */
         INBOUND("inbound"),
-        /** Retained messages that a subscription is still to get. */
+        /** Retained messages that are still to be sent to a subscription. */
         REPLAY("replay"),
         RETAINED("retained"),
-        /** What waits for a member of a group. */
+        /** Messages queued for a group. */
         BACKLOG("backlog"),
-        /** Settings that were changed while running. */
+        /** Settings that were changed at run time. */
         RULE("rule"),
-        /** Counters and versions of those who use the store. */
+        /** Counters and format versions of the store's users. */
         META("meta"),
-        /** Records of logs; written through {@link Log} alone. */
+        /** Records of logs; written only through {@link Log}. */
         LOG("log"),
-        /** Cursors and epochs of logs; written through {@link Log} alone. */
+        /** Cursors and epochs of logs; written only through {@link Log}. */
         CURSOR("cursor");
 
         private final String label;
@@ -49,7 +47,7 @@ public interface Store {
         }
     }
 
-    /** Hears once what became of a batch, which is its owner's again from then on. */
+    /** Receives the outcome of a batch, once. The batch may then be reused. */
     interface Commit {
         void committed();
 
@@ -58,24 +56,24 @@ public interface Store {
 
     /** Why a batch was not committed, or a read not answered. */
     record Failure(Cause cause, String message) {
-        /** How much is known about what was not committed. */
+        /** The cause of a failure, which tells whether the batch may have been stored. */
         public enum Cause {
             /** Nothing of it was stored: the disk is nearly full. */
             NEARLY_FULL,
             /** Nothing of it was stored: the store was closed, or had failed before. */
             CLOSED,
-            /** The disk failed: it may be there, whole, after the next start, or not. */
+            /** The disk failed: after a restart the batch is either complete or absent. */
             UNKNOWN
         }
     }
 
-    /** How the store is. */
+    /** Which writes the store accepts. */
     sealed interface State {
-        /** Takes everything. */
+        /** Accepts all writes. */
         record Accepting() implements State {}
 
         /**
-         * Takes only batches that delete or are {@linkplain Batch#essential() essential}, until
+         * Accepts only batches that delete or are {@linkplain Batch#essential() essential}, until
          * there is space again.
          */
         record NearlyFull(long freeBytes, long reserve) implements State {}
@@ -83,23 +81,23 @@ public interface Store {
         /** A replicated store has no quorum: batches wait, and nothing new should be accepted. */
         record Unavailable(String reason) implements State {}
 
-        /** Takes nothing any more: the broker must be started anew. */
+        /** Accepts nothing until the broker is restarted. */
         record Failed(String reason) implements State {}
     }
 
-    /** Sees entries in the order of their keys; the arrays are the visitor's. */
+    /** Receives entries in key order, and may keep the arrays. */
     interface Visitor {
         void entry(byte[] key, byte[] value);
     }
 
-    /** Hears how far a {@link #forEach} is: now and then, and at the end. */
+    /** Receives the progress of a {@link #forEach}, periodically and at the end. */
     interface Progress {
         Progress NONE = (kind, done, estimate) -> {};
 
         /**
-         * So many were seen.
+         * Reports the number of entries visited.
          *
-         * @param estimate how many there may be in total, at least {@code done}; exact at the end
+         * @param estimate the estimated total, at least {@code done}; exact at the end
          */
         void seen(Kind kind, long done, long estimate);
     }
@@ -107,12 +105,12 @@ public interface Store {
     /** An entry that was read. */
     record Entry(byte[] key, byte[] value) {}
 
-    /** Hears once what was read. */
+    /** Receives the result of a read. Called once. */
     interface Reading {
         /**
-         * What there is.
+         * The entries that were read.
          *
-         * @param more whether there were more than wanted
+         * @param more whether the range has more entries than were requested
          */
         void read(List<Entry> entries, boolean more);
 
@@ -120,43 +118,42 @@ public interface Store {
     }
 
     /**
-     * Has the changes of the batch made. The batch is the store's until the commit is told. Does
-     * not wait for the disk, unless so much is queued that the queue is full: see {@link
-     * #queuedBytes()}.
+     * Submits a batch, which the store owns until {@code commit} is called. Blocks only if the
+     * write queue is full: see {@link #queuedBytes()}.
      */
     void write(Batch batch, Commit commit);
 
     /**
-     * Shows all entries of a kind, as they are at the beginning, on the caller's thread: for
-     * recovery and inspection.
+     * Visits a snapshot of all entries of a kind on the caller's thread, for recovery and
+     * inspection.
      *
      * @throws StoreException when they cannot be read
      */
     void forEach(Kind kind, Visitor visitor, Progress progress);
 
-    /** Shows all entries of a kind. */
+    /** Visits all entries of a kind. */
     default void forEach(Kind kind, Visitor visitor) {
         forEach(kind, visitor, Progress.NONE);
     }
 
     /**
-     * Reads entries from one key to before another, in order. Sees all that was told as committed
-     * before the call.
+     * Reads a range of entries in key order. Sees every batch that was reported as committed before
+     * the call.
      *
-     * @param to {@code null} for all to the end of the kind
-     * @param max how many at most
+     * @param to the exclusive end; {@code null} for the end of the kind
+     * @param max the most entries to return
      */
     void read(Kind kind, byte[] from, byte @Nullable [] to, int max, Reading reading);
 
     /** Reads the entries that have these keys, in their order, without those that do not exist. */
     void get(Kind kind, List<byte[]> keys, Reading reading);
 
-    /** How the store is now; cheap enough to ask for each message. */
+    /** The current state; cheap enough to call for each message. */
     State state();
 
     /**
-     * Bytes handed over and not committed. Whoever feeds the store slows down long before this
-     * reaches {@link #queueLimit()}, where {@link #write} waits.
+     * Bytes submitted but not committed. Writers must slow down long before this reaches {@link
+     * #queueLimit()}, at which {@link #write} blocks.
      */
     long queuedBytes();
 

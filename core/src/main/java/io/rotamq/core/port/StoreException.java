@@ -1,6 +1,6 @@
 package io.rotamq.core.port;
 
-/** What is stored cannot be used: the message says what is wrong and what an operator can do. */
+/** The stored data is unusable. The message says why, and what an operator can do. */
 public final class StoreException extends RuntimeException {
     public StoreException(String message) {
         super(message);

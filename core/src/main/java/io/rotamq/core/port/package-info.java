@@ -1,7 +1,6 @@
 /**
- * What the core asks of its surroundings: ports that the process (or the simulator) implements, the
- * settings it is built with, and the counters it keeps. Apart from the decisions so that every
- * layer of the core may depend on it.
+ * The ports that the server or the simulator implements for the core, with the core's settings and
+ * counters. They contain no broker logic, so every layer of the core may depend on them.
  */
 @NullMarked
 package io.rotamq.core.port;

@@ -69,7 +69,7 @@ public final class FanOut {
     void toPeers(Routes.Match match, Message message) {
         if (cluster != null) {
             cluster.beginPublish(message);
-            cluster.plain(match.peers(), message);
+            cluster.forwardPlain(match.peers(), message);
         }
     }
 

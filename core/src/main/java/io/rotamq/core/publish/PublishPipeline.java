@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.cluster.LocalNode.LocalShard;
+import io.rotamq.core.cluster.LocalShard;
 import io.rotamq.core.cluster.PendingRemoteAck;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;

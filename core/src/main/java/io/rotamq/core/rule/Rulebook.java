@@ -1,5 +1,6 @@
 package io.rotamq.core.rule;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.Cluster.RecordListener;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
@@ -25,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread; everything under the monitor, but for what others are told.
  */
 public final class Rulebook implements RecordListener {
+    /**
+     * @deprecated use {@link RecordListener#NONE}
+     */
+    @Deprecated public static final Cluster.RuleFacts NOBODY = new Cluster.RuleFacts() {};
+
     /** How often a rule may be contended for before a change of it is given up. */
     private static final int TRIES = 16;
 

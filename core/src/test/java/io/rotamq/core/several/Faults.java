@@ -251,7 +251,7 @@ final class Faults {
         if (done || (!begins && world.now() > now.deadline())) {
             boolean complete = done;
             world.log(() -> host + " has stopped" + (complete ? "" : ", not all went over"));
-            if (!done || Objects.requireNonNull(host.node().cluster()).isLast()) {
+            if (!done || Objects.requireNonNull(host.node().cluster()).membership().isLast()) {
                 // As if it had been killed: what it could not hand over may come again.
                 if (world.plan.isCalm()) {
                     throw new AssertionError(

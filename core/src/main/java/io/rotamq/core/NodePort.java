@@ -1,0 +1,116 @@
+package io.rotamq.core;
+
+import io.rotamq.core.cluster.LocalNode;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.recovery.BacklogRecovery;
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.StreamHost;
+import java.util.List;
+
+/**
+ * Routes the calls of node-wide components (cluster, streams, recovery, rules) to the shard that
+ * owns their target. Any thread, so every call goes through a mailbox.
+ */
+final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMailboxes {
+    private final SharedState shared;
+    private final Shard[] shards;
+
+    /**
+     * @param shards filled in by the node, before any call that reaches a shard
+     */
+    NodePort(SharedState shared, Shard[] shards) {
+        this.shared = shared;
+        this.shards = shards;
+    }
+
+    @Override
+    public int shards() {
+        return shards.length;
+    }
+
+    @Override
+    public void execute(int shard, Runnable action) {
+        shards[shard].execute(action);
+    }
+
+    @Override
+    public Routes routes() {
+        return shared.routes();
+    }
+
+    @Override
+    public void requestDispatch(Group group) {
+        if (group.requestDrain()) {
+            shards[group.owner()].post(new Task.Drain(group));
+        }
+    }
+
+    @Override
+    public void requestDispatch(Member member) {
+        if (!member.group().hasAffinity()) {
+            requestDispatch(member.group());
+        } else if (member.requestDrain()) {
+            shards[member.group().owner()].post(new Task.DispatchTo(member));
+        }
+    }
+
+    @Override
+    public void groupEnded(Group group) {
+        shards[group.owner()].post(new Task.Drain(group));
+    }
+
+    @Override
+    public RetainedStore retained() {
+        return shared.retained();
+    }
+
+    @Override
+    public int shardOf(String clientId) {
+        return shared.directory().shardOf(clientId);
+    }
+
+    @Override
+    public void enqueue(Group group, BacklogEntry next) {
+        shards[group.owner()].post(new Task.Enqueue(group, next.message(), next.ref()));
+    }
+
+    @Override
+    public void requeue(Group group, List<BacklogEntry> messages) {
+        shards[group.owner()].post(new Task.Requeue(group, messages));
+    }
+
+    @Override
+    public EventLoop loop(int shard) {
+        return shards[shard].loop();
+    }
+
+    @Override
+    public DeadLetterSink deadLetters(int shard) {
+        return shards[shard].deadLetters();
+    }
+
+    /** Lets a group's backlog and offline members follow its changed rules. */
+    void regrouped(Group group, GroupSettings before) {
+        if (group.pending() > 0) {
+            shards[group.owner()].post(new Task.Drain(group));
+        }
+        if (before.offlineMembers() == OfflineMembers.KEEP
+                && group.settings().offlineMembers() == OfflineMembers.SKIP) {
+            Roster roster = group.roster();
+            for (int i = 0; i < roster.size(); i++) {
+                Member member = Member.of(roster.member(i));
+                if (member.recipient().isLocal()) {
+                    shards[member.recipient().shard()].post(new Task.RulesChanged(member));
+                }
+            }
+        }
+    }
+}

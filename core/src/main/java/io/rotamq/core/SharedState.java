@@ -1,0 +1,52 @@
+package io.rotamq.core;
+
+import io.rotamq.core.durable.IdGenerator;
+import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.port.Ports;
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.retained.RetainedVersions;
+import io.rotamq.core.route.Routes;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration and the thread-safe structures that all shards of a node share.
+ *
+ * @param memory the budget for messages
+ * @param sessionMemory the budget for sessions, excluding their messages
+ * @param directory which shard owns which session
+ * @param numbers allocates the ids of stored records
+ * @param durableShards bit set of the shards that have durable sessions
+ */
+record SharedState(
+        CoreSettings settings,
+        Ports ports,
+        Routes routes,
+        RetainedStore retained,
+        MemoryBudget memory,
+        MemoryBudget sessionMemory,
+        SessionDirectory directory,
+        IdGenerator numbers,
+        AtomicLong durableShards) {
+
+    /**
+     * @param clusterNode the node's name in its cluster; null for a standalone node
+     */
+    static SharedState create(
+            CoreSettings settings, Ports ports, long seed, @Nullable String clusterNode) {
+        RetainedVersions versions =
+                clusterNode == null ? null : new RetainedVersions(clusterNode, ports.clock());
+        return new SharedState(
+                settings,
+                ports,
+                new Routes(settings.sharing(), settings.shards(), seed),
+                new RetainedStore(settings.limits(), seed, versions),
+                new MemoryBudget(settings.limits().memory()),
+                new MemoryBudget(settings.sessions().memory()),
+                new SessionDirectory(seed),
+                new IdGenerator(),
+                new AtomicLong());
+    }
+}

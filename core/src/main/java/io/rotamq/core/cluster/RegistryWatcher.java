@@ -1,0 +1,114 @@
+package io.rotamq.core.cluster;
+
+import io.rotamq.core.cluster.Cluster.OwnerListener;
+import io.rotamq.core.cluster.Cluster.RecordListener;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.RegistryAnnouncer;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.share.Member;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distributes the registry's snapshots and changes by kind of key: other nodes' records to the
+ * index, this node's to the announcer, and the rest to the listeners. Runs on the registry's
+ * thread.
+ */
+final class RegistryWatcher implements Registry.Watcher {
+    private final Cluster cluster;
+    private final Membership membership;
+    private final MembershipIndex index;
+    private final RegistryAnnouncer announcer;
+
+    // Set before the watch starts.
+    @Nullable OwnerListener ownerListener;
+    RecordListener ruleListener = RecordListener.NONE;
+    RecordListener streamListener = RecordListener.NONE;
+
+    RegistryWatcher(Cluster cluster, MembershipIndex index, RegistryAnnouncer announcer) {
+        this.cluster = cluster;
+        this.membership = cluster.membership();
+        this.index = index;
+        this.announcer = announcer;
+    }
+
+    @Override
+    public void snapshot(List<Entry> entries, long revision) {
+        membership.outdated(null);
+        boolean wiped = revision < membership.revision();
+        index.snapshot(entries, wiped);
+        if (wiped) {
+            cluster.onEveryShard(ClusterShard::registryWiped);
+        }
+        streamListener.snapshot(entries, revision);
+        membership.applied(revision);
+
+        List<Entry> own = new ArrayList<>();
+        List<Entry> owners = new ArrayList<>();
+        List<Entry> rules = new ArrayList<>();
+        for (Entry entry : entries) {
+            RegistryKey key = RegistryKey.parse(entry.key());
+            if (key instanceof RegistryKey.OfOwner) {
+                owners.add(entry);
+            } else if (isRuleKey(key)) {
+                rules.add(entry);
+            } else if (membership.self().equals(MembershipIndex.node(key))) {
+                own.add(entry);
+            }
+        }
+        announcer.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
+        if (ownerListener != null) {
+            ownerListener.snapshot(owners, revision);
+        }
+        ruleListener.snapshot(rules, revision);
+        membership.snapshotApplied();
+        cluster.reassignKeyQueues(false);
+    }
+
+    private static boolean isRuleKey(@Nullable RegistryKey key) {
+        return key instanceof RegistryKey.OfRule || key instanceof RegistryKey.OfRules;
+    }
+
+    @Override
+    public void changed(List<Change> changes, long revision) {
+        index.changed(changes);
+        streamListener.changed(changes, revision);
+        membership.applied(revision);
+        List<Change> rules = new ArrayList<>(0);
+        for (Change change : changes) {
+            RegistryKey key = RegistryKey.parse(change.key());
+            if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
+                ownerListener.changed(change, revision);
+            } else if (isRuleKey(key)) {
+                rules.add(change);
+            } else if (change instanceof Change.Removed
+                    && membership.self().equals(MembershipIndex.node(key))) {
+                announcer.removed(change.key(), revision);
+            } else if (change instanceof Change.Written(Entry entry)
+                    && membership.self().equals(MembershipIndex.node(key))) {
+                Member member = announcer.observed(entry);
+                if (member != null) {
+                    RemoteRoutes.memberAgeChanged(member);
+                }
+            }
+        }
+        if (!rules.isEmpty()) {
+            ruleListener.changed(rules, revision);
+        }
+    }
+
+    @Override
+    public void outdated(String reason) {
+        membership.outdated(reason);
+    }
+
+    @Override
+    public void leaseLost() {
+        announcer.leaseLost();
+        // Other nodes may have taken over the key queues meanwhile.
+        cluster.reassignKeyQueues(true);
+    }
+}
