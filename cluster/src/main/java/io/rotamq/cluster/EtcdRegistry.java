@@ -1,6 +1,9 @@
 package io.rotamq.cluster;
 
-import io.rotamq.cluster.EtcdOptions.Endpoint;
+import io.rotamq.cluster.etcd.EtcdClient;
+import io.rotamq.cluster.etcd.EtcdCounters;
+import io.rotamq.cluster.etcd.EtcdOptions;
+import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.core.registry.Registry;
 import java.io.IOException;

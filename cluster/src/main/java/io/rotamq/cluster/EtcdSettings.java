@@ -1,6 +1,7 @@
 package io.rotamq.cluster;
 
-import io.rotamq.cluster.EtcdOptions.Endpoint;
+import io.rotamq.cluster.etcd.EtcdOptions;
+import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.netty.channel.EventLoop;
+import io.rotamq.cluster.wire.Hello;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.rotamq.cluster;
 import dev.failsafe.CircuitBreaker;
 import io.netty.channel.EventLoop;
 import io.rotamq.cluster.PeerStatus.Breaker;
+import io.rotamq.cluster.wire.Hello;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Link.Sent;

@@ -13,6 +13,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.rotamq.cluster.tls.ReloadingSslContext;
+import io.rotamq.cluster.wire.Hello;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

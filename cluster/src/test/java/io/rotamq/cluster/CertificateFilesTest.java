@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.cluster.tls.PemFiles;
-import io.rotamq.core.cluster.Ear;
+import io.rotamq.core.cluster.RecordingListener;
 import io.rotamq.launcher.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,8 +94,8 @@ class CertificateFilesTest {
             GrpcLink a = nodes.open("a", nodes.settings("test", "a", 1, tls));
             OpenSsl.sec1(directory, "link", P256);
             GrpcLink b = nodes.open("b", nodes.settings("test", "b", 1, tls));
-            Ear atA = new Ear();
-            Ear atB = new Ear();
+            RecordingListener atA = new RecordingListener();
+            RecordingListener atB = new RecordingListener();
             a.listen(atA);
             b.listen(atB);
             a.connect("b", 1, nodes.address("a", "b"));

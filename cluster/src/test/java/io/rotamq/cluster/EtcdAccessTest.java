@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.cluster.EtcdSettings.Login;
 import io.rotamq.cluster.EtcdSettings.Tls;
+import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.core.registry.Registry.State;
 import io.rotamq.launcher.EtcdProcess;
 import java.io.IOException;

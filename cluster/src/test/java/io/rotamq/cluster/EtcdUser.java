@@ -18,6 +18,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.rotamq.cluster.etcd.EtcdKeys;
 import io.rotamq.launcher.EtcdProcess;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

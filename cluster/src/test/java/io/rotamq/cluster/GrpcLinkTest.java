@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
 import io.rotamq.cluster.PeerStatus.Breaker;
-import io.rotamq.core.cluster.Ear;
 import io.rotamq.core.cluster.Frames;
+import io.rotamq.core.cluster.RecordingListener;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.Link.Sent;
@@ -27,8 +27,8 @@ class GrpcLinkTest {
     private static final long QUEUE = 1 << 20;
 
     private final Nodes nodes = new Nodes(QUEUE, 1);
-    private final Ear atA = new Ear();
-    private final Ear atB = new Ear();
+    private final RecordingListener atA = new RecordingListener();
+    private final RecordingListener atB = new RecordingListener();
     private final GrpcLink a = nodes.open("a", 1);
     private GrpcLink b = nodes.open("b", 7);
 
@@ -187,7 +187,7 @@ class GrpcLinkTest {
     @Test
     void refusesANodeOfAnotherCluster() {
         GrpcLink foreign = nodes.open("c", nodes.settings("other", "c", 3, null));
-        foreign.listen(new Ear());
+        foreign.listen(new RecordingListener());
         a.listen(atA);
         a.connect("c", 3, nodes.address("a", "c"));
         foreign.connect("a", 1, nodes.address("c", "a"));

@@ -1,8 +1,14 @@
 package io.rotamq.cluster;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.rotamq.core.cluster.Ear;
+import io.rotamq.cluster.wire.BadFrameException;
+import io.rotamq.cluster.wire.FrameDecoder;
+import io.rotamq.cluster.wire.FrameEncoder;
+import io.rotamq.cluster.wire.StringCache;
+import io.rotamq.cluster.wire.WireReader;
+import io.rotamq.cluster.wire.WireWriter;
 import io.rotamq.core.cluster.Frames;
+import io.rotamq.core.cluster.RecordingListener;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import java.io.IOException;
@@ -66,7 +72,7 @@ final class LinkFigures {
             GrpcLink a = nodes.open("a", 1);
             GrpcLink b = nodes.open("b", 1);
             AtomicLong received = new AtomicLong();
-            Ear ear = new Ear();
+            RecordingListener ear = new RecordingListener();
             a.listen(ear);
             b.listen(new Counting(received));
             a.connect("b", 1, "127.0.0.1:" + b.port());

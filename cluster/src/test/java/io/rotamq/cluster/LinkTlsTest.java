@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.cluster.Ear;
 import io.rotamq.core.cluster.Frames;
+import io.rotamq.core.cluster.RecordingListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +21,8 @@ class LinkTlsTest {
     private static LinkTls theirs;
 
     private final Nodes nodes = new Nodes(1 << 20, 1);
-    private final Ear atA = new Ear();
-    private final Ear atB = new Ear();
+    private final RecordingListener atA = new RecordingListener();
+    private final RecordingListener atB = new RecordingListener();
 
     @BeforeAll
     static void makeCertificates() {

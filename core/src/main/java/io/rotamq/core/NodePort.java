@@ -1,6 +1,6 @@
 package io.rotamq.core;
 
-import io.rotamq.core.cluster.LocalNode;
+import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
@@ -8,9 +8,9 @@ import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.cluster.LocalShard;
+import io.rotamq.core.cluster.forward.LocalShard;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
@@ -15,16 +15,16 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.RedeliveryOffer;
-import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
@@ -136,8 +136,7 @@ final class ShardPort implements LocalShard, GroupPort {
         } else if (session.shard() == shard.index() && !shard.hasMail()) {
             session.deliver(member, grant, message, epoch, lock, ref);
         } else {
-            shard.send(
-                    session.shard(), new Task.Deliver(member, grant, message, epoch, lock, ref));
+            shard.send(session.shard(), new Task.Deliver(member, grant, message, epoch, lock, ref));
         }
     }
 

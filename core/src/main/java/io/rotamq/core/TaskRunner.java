@@ -4,9 +4,9 @@ import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 
 /** Executes the entries of a shard's mailbox. Owned by the shard. */
@@ -48,7 +48,8 @@ final class TaskRunner implements Mailbox.Reader {
             case Task.LockMigrated(var lock) -> groups().keyLocks().migrated(lock);
             case Task.RulesChanged(var member) -> sessionOf(member).policyChanged(member);
             case Task.TakenOver(var holder, var offer) -> holder.offerTaken(offer);
-            case Task.ResumePublishers(var backpressure) -> throttled.backpressureReleased(backpressure);
+            case Task.ResumePublishers(var backpressure) ->
+                    throttled.backpressureReleased(backpressure);
             case Task.Kick(var clientId) -> shard.lifecycle().kick(clientId);
             case Task.Run(var action) -> action.run();
             case Task.BatchCompleted(var batch) -> batch.complete();

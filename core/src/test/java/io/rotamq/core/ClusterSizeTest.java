@@ -29,9 +29,9 @@ class ClusterSizeTest {
 
     @BeforeEach
     void letOthersCome() {
-        box.cluster().beyond(warned::add);
+        box.cluster().onSlotsExhausted(warned::add);
         others.watch(new Deaf());
-        for (int i = 0; i < Cluster.MOST_PEERS; i++) {
+        for (int i = 0; i < Cluster.MAXIMUM_PEERS; i++) {
             NodeRecord record = new NodeRecord(1, "nowhere:" + i, 1, "test");
             write(Write.put(key(i), record.toString(), false));
         }
@@ -56,7 +56,7 @@ class ClusterSizeTest {
     @Test
     void asManyAsThereAreBitsAreAllServed() {
         assertThat(box.cluster().snapshot().peers())
-                .hasSize(Cluster.MOST_PEERS)
+                .hasSize(Cluster.MAXIMUM_PEERS)
                 .noneMatch(PeerSnapshot::beyond);
         assertThat(warned).isEmpty();
     }

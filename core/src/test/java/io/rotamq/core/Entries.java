@@ -32,8 +32,8 @@ final class Entries {
     /** Which message of the simulation has which number in the store. */
     final Map<Long, Integer> messages = new HashMap<>();
 
-    final Map<Obligation, DeliveryRecord> delivered = new HashMap<>();
-    final Map<Obligation, BacklogRecord> waiting = new HashMap<>();
+    final Map<ExpectedDelivery, DeliveryRecord> delivered = new HashMap<>();
+    final Map<ExpectedDelivery, BacklogRecord> waiting = new HashMap<>();
 
     private final Simulation simulation;
 
@@ -80,7 +80,7 @@ final class Entries {
         if (message == null || session == null) {
             return;
         }
-        for (Obligation obligation : message.obligations) {
+        for (ExpectedDelivery obligation : message.obligations) {
             boolean meant =
                     record.group().isEmpty()
                             ? isTo(obligation, session, record)
@@ -94,7 +94,7 @@ final class Entries {
     }
 
     private static boolean isTo(
-            Obligation obligation, ModelSession session, DeliveryRecord record) {
+            ExpectedDelivery obligation, ModelSession session, DeliveryRecord record) {
         int[] identifiers = record.options().identifiers();
         boolean same =
                 obligation.identifier == 0
@@ -104,7 +104,7 @@ final class Entries {
                 && obligation.replayed == record.options().replayed();
     }
 
-    private static boolean isOf(Obligation obligation, String group) {
+    private static boolean isOf(ExpectedDelivery obligation, String group) {
         return obligation.group != null && obligation.group.toString().equals(group);
     }
 
@@ -114,7 +114,7 @@ final class Entries {
         if (message == null) {
             return;
         }
-        for (Obligation obligation : message.obligations) {
+        for (ExpectedDelivery obligation : message.obligations) {
             if (isOf(obligation, record.group())) {
                 simulation.check(
                         !delivered.containsKey(obligation),
@@ -131,7 +131,7 @@ final class Entries {
         return number == null ? null : simulation.ledger.message((int) number);
     }
 
-    boolean holds(Obligation obligation) {
+    boolean holds(ExpectedDelivery obligation) {
         return delivered.containsKey(obligation) || waiting.containsKey(obligation);
     }
 

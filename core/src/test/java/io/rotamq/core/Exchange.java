@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A delivery of QoS 1 or 2 to a session, from its first PUBLISH to its last acknowledgement. */
 final class Exchange {
-    final Obligation obligation;
+    final ExpectedDelivery obligation;
     final ModelSession session;
     final int packetId;
     final int qos;
@@ -35,7 +35,7 @@ final class Exchange {
     boolean mayBeWithdrawn;
 
     Exchange(
-            Obligation obligation,
+            ExpectedDelivery obligation,
             ModelSession session,
             int packetId,
             int qos,

@@ -20,7 +20,7 @@ final class KeyOrder {
     private final Simulation simulation;
 
     /** What each group is owed and has not finished, in the order of publication. */
-    private final Map<Group, List<Obligation>> open = new HashMap<>();
+    private final Map<Group, List<ExpectedDelivery>> open = new HashMap<>();
 
     private final Map<Line, Integer> begun = new HashMap<>();
 
@@ -33,19 +33,19 @@ final class KeyOrder {
 
     private record Line(Group group, int regime, String key, String publisher) {}
 
-    void owed(Obligation obligation) {
+    void owed(ExpectedDelivery obligation) {
         if (obligation.group != null) {
             open.computeIfAbsent(obligation.group, group -> new ArrayList<>()).add(obligation);
         }
     }
 
     /** What of a group's messages is not finished, as far as is known. */
-    List<Obligation> open(Group group) {
-        List<Obligation> list = open.get(group);
+    List<ExpectedDelivery> open(Group group) {
+        List<ExpectedDelivery> list = open.get(group);
         if (list == null) {
             return List.of();
         }
-        list.removeIf(Obligation::isDone);
+        list.removeIf(ExpectedDelivery::isDone);
         return list;
     }
 
@@ -72,7 +72,7 @@ final class KeyOrder {
     }
 
     /** A member is sent a message of the group, for the first time or instead of another member. */
-    void sent(Obligation obligation, Group group, ModelSubscription subscription) {
+    void sent(ExpectedDelivery obligation, Group group, ModelSubscription subscription) {
         simulation.check(!obligation.passed, "after a later message of its key: %s", obligation);
         simulation.check(
                 obligation.overtaking == null,
@@ -91,7 +91,7 @@ final class KeyOrder {
         if (obligation.sent) {
             return;
         }
-        List<Obligation> others = new ArrayList<>(open(group));
+        List<ExpectedDelivery> others = new ArrayList<>(open(group));
         others.removeIf(o -> o == obligation || !regime.key(o.message).equals(key));
         if (others.stream().allMatch(o -> regime.isNew(o.message))) {
             tried++;
@@ -107,7 +107,7 @@ final class KeyOrder {
     }
 
     /** Another message of the key that began before has to be done: finished, or dropped. */
-    private void overtake(Obligation obligation, Obligation other) {
+    private void overtake(ExpectedDelivery obligation, ExpectedDelivery other) {
         Exchange holder = other.holder;
         if (!other.sent || holder == null || holder.completing) {
             return;
@@ -125,7 +125,7 @@ final class KeyOrder {
      * What an owner that was lost had not acknowledged comes before what the next owner gets: for
      * strategies where one member has all of a line.
      */
-    void succeeds(Obligation obligation, Group group, ModelSession to) {
+    void succeeds(ExpectedDelivery obligation, Group group, ModelSession to) {
         PolicyModel regime = simulation.regimes.of(group);
         Published message = obligation.message;
         boolean ordered =
@@ -136,7 +136,7 @@ final class KeyOrder {
         if (!ordered || obligation.sent || !regime.isLatest(message)) {
             return;
         }
-        for (Obligation other : open(group)) {
+        for (ExpectedDelivery other : open(group)) {
             Exchange holder = other.holder;
             if (holder != null
                     && holder.session != to
@@ -154,12 +154,12 @@ final class KeyOrder {
     }
 
     /** A client's acknowledgement counts, or its delivery is sent again: it is the holder still. */
-    void resumed(Obligation obligation) {
+    void resumed(ExpectedDelivery obligation) {
         simulation.check(!obligation.passed, "begun after it, and yet unfinished: %s", obligation);
     }
 
     /** Whether a message may wait though members are there: for its key, or for who takes it. */
-    boolean mayWait(Obligation obligation, Group group) {
+    boolean mayWait(ExpectedDelivery obligation, Group group) {
         PolicyModel regime = simulation.regimes.of(group);
         if (!regime.isKeyShared() || obligation.isDone()) {
             return false;
@@ -168,9 +168,9 @@ final class KeyOrder {
         return isHeldByAbsent(obligation, group, key) || !hasTaker(obligation.message, group, key);
     }
 
-    private boolean isHeldByAbsent(Obligation obligation, Group group, String key) {
+    private boolean isHeldByAbsent(ExpectedDelivery obligation, Group group, String key) {
         PolicyModel regime = simulation.regimes.of(group);
-        for (Obligation other : open(group)) {
+        for (ExpectedDelivery other : open(group)) {
             Exchange holder = other.holder;
             if (other != obligation
                     && (holder == null
@@ -186,7 +186,7 @@ final class KeyOrder {
     }
 
     /** A QoS 2 delivery binds its session before the PUBLISH is sent, which follows a commit. */
-    private boolean awaitedItsCommit(Obligation obligation, Group group) {
+    private boolean awaitedItsCommit(ExpectedDelivery obligation, Group group) {
         Predicate<Publish> same =
                 publish -> Published.numberOf(publish) == obligation.message.number;
         return simulation.sessions.stream()
@@ -201,7 +201,7 @@ final class KeyOrder {
         for (ModelSession session : simulation.sessions) {
             for (ModelSubscription s : session.subscriptions.values()) {
                 if (session.core.isOnline()
-                        && Ledger.isOf(group, s.filter())
+                        && DeliveryLedger.isOf(group, s.filter())
                         && s.qos() > 0
                         && s.takes(key)
                         && simulation.fits(message, session)) {
@@ -215,6 +215,7 @@ final class KeyOrder {
     /** One that unsubscribed keeps what it has in flight for as long as its session lasts. */
     private static boolean completesAfterLeaving(ModelSession session, Group group) {
         return !session.hasEnded()
-                && session.subscriptions.keySet().stream().noneMatch(f -> Ledger.isOf(group, f));
+                && session.subscriptions.keySet().stream()
+                        .noneMatch(f -> DeliveryLedger.isOf(group, f));
     }
 }

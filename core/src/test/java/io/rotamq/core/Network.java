@@ -286,7 +286,9 @@ final class Network {
                 .forEachGroup(
                         group ->
                                 members[0] +=
-                                        Ledger.isOf(group, filter) ? group.roster().size() : 0);
+                                        DeliveryLedger.isOf(group, filter)
+                                                ? group.roster().size()
+                                                : 0);
         return members[0];
     }
 

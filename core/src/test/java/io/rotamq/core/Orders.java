@@ -21,7 +21,7 @@ final class Orders {
             EnumSet.of(StrategyName.FAILOVER, StrategyName.EXCLUSIVE);
 
     private final Simulation simulation;
-    private final Map<Stream, Obligation> last = new HashMap<>();
+    private final Map<Stream, ExpectedDelivery> last = new HashMap<>();
     private final Map<SubscriptionFilter, Integer> disturbances = new HashMap<>();
 
     /** When the present process began: a step. */
@@ -61,7 +61,7 @@ final class Orders {
     }
 
     /** A message is sent for the first time. */
-    void check(Obligation obligation, ModelSession session, int qos) {
+    void check(ExpectedDelivery obligation, ModelSession session, int qos) {
         Published message = obligation.message;
         Group group = obligation.group;
         PolicyModel regime = group == null ? null : simulation.regimes.of(group);
@@ -79,7 +79,7 @@ final class Orders {
     }
 
     private static Stream stream(
-            Obligation obligation, @Nullable ModelSession receiver, int delivered) {
+            ExpectedDelivery obligation, @Nullable ModelSession receiver, int delivered) {
         Published message = obligation.message;
         return new Stream(
                 receiver,
@@ -91,8 +91,8 @@ final class Orders {
                 delivered);
     }
 
-    private void check(Obligation obligation, Stream stream) {
-        Obligation before = last.get(stream);
+    private void check(ExpectedDelivery obligation, Stream stream) {
+        ExpectedDelivery before = last.get(stream);
         if (before != null && obligation.message.accepted < before.message.accepted) {
             simulation.endSessions();
             simulation.check(
@@ -109,7 +109,7 @@ final class Orders {
      * Whether the message may have been given back: a member lost its connection or left since, or
      * its socket was full when a delivery at QoS 0 reached it, or nothing is kept any more.
      */
-    private boolean isDisturbed(Obligation obligation, Obligation before) {
+    private boolean isDisturbed(ExpectedDelivery obligation, ExpectedDelivery before) {
         Group group = Objects.requireNonNull(obligation.group);
         SubscriptionFilter filter = new SubscriptionFilter(group.shareName(), group.filter());
         int since = since(obligation, before);
@@ -122,7 +122,7 @@ final class Orders {
      * From when on. A crash disturbs nothing among messages of one connection that waited in the
      * backlog, nor between these and what came later.
      */
-    private int since(Obligation obligation, Obligation before) {
+    private int since(ExpectedDelivery obligation, ExpectedDelivery before) {
         int latest = simulation.machine.crashes;
         boolean waited =
                 latest > 0

@@ -55,7 +55,7 @@ final class Published {
     @Nullable Published replaces;
 
     /** Whom the broker owes it. */
-    final List<Obligation> obligations = new ArrayList<>();
+    final List<ExpectedDelivery> obligations = new ArrayList<>();
 
     Published(
             int number,

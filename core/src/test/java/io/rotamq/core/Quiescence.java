@@ -35,11 +35,11 @@ final class Quiescence {
                     DropReason.RETAINED_FULL);
 
     private final Simulation simulation;
-    final Holdups holdups;
+    final BlockingChecker holdups;
 
     Quiescence(Simulation simulation) {
         this.simulation = simulation;
-        this.holdups = new Holdups(simulation);
+        this.holdups = new BlockingChecker(simulation);
     }
 
     private Node node() {

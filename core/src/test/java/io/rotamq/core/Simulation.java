@@ -39,13 +39,13 @@ final class Simulation {
     final SplittableRandom random;
     final Machine machine;
     final PolicyModels regimes;
-    final Ledger ledger;
+    final DeliveryLedger ledger;
     final Orders orders;
     final Affinity affinity;
     final KeyOrder keys;
     final Wills wills;
     private final Network network = new Network(this);
-    private final Aftermath aftermath = new Aftermath(this);
+    private final CrashChecker aftermath = new CrashChecker(this);
     final List<ModelClient> clients = new ArrayList<>();
     final List<Link> links = new ArrayList<>();
 
@@ -97,7 +97,7 @@ final class Simulation {
         this.random = new SplittableRandom(seed);
         this.scenario = Scenario.of(random, seed < 0);
         this.regimes = new PolicyModels(this);
-        this.ledger = new Ledger(this);
+        this.ledger = new DeliveryLedger(this);
         this.orders = new Orders(this);
         this.affinity = new Affinity(this);
         this.keys = new KeyOrder(this);

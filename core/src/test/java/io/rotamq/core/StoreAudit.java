@@ -45,7 +45,7 @@ final class StoreAudit {
     /** What was acknowledged and is not finished is there, or its loss was counted. */
     void checkMissing(Entries entries) {
         long excused = EXCUSES.stream().mapToLong(node::dropped).sum();
-        List<Obligation> missing =
+        List<ExpectedDelivery> missing =
                 simulation.ledger.obligations.stream()
                         .filter(o -> isOwed(o) && !entries.holds(o))
                         .toList();
@@ -56,7 +56,7 @@ final class StoreAudit {
                 missing);
     }
 
-    private boolean isOwed(Obligation o) {
+    private boolean isOwed(ExpectedDelivery o) {
         Published message = o.message;
         boolean open = !o.finished && !o.rejected && !o.closed && !o.waived && !o.replayed;
         if (!open
@@ -81,7 +81,7 @@ final class StoreAudit {
                         session ->
                                 session.core.isDurable()
                                         && session.subscriptions.keySet().stream()
-                                                .anyMatch(f -> Ledger.isOf(group, f)));
+                                                .anyMatch(f -> DeliveryLedger.isOf(group, f)));
     }
 
     /** All is at rest, and the disk has done everything. */
@@ -92,7 +92,7 @@ final class StoreAudit {
         checkFinished(entries);
         checkMessages(entries);
         checkRetained(entries);
-        for (Obligation o : simulation.ledger.obligations) {
+        for (ExpectedDelivery o : simulation.ledger.obligations) {
             o.settled = isOver(o);
         }
         simulation.ended.forEach(session -> session.gone = true);
@@ -137,7 +137,8 @@ final class StoreAudit {
             simulation.check(
                     record != null
                             && record.expiry() == core.expiryInterval()
-                            && (record.offlineSince() == SessionRecord.CONNECTED) == core.isOnline(),
+                            && (record.offlineSince() == SessionRecord.CONNECTED)
+                                    == core.isOnline(),
                     "%s is stored as %s",
                     session,
                     record);
@@ -172,7 +173,7 @@ final class StoreAudit {
 
     /** What is finished is not there any more. */
     private void checkFinished(Entries entries) {
-        for (Obligation o : simulation.ledger.obligations) {
+        for (ExpectedDelivery o : simulation.ledger.obligations) {
             simulation.check(!isOver(o) || !entries.holds(o), "finished, but stored: %s", o);
         }
         Map<String, Integer> backlogs = new HashMap<>();
@@ -192,7 +193,7 @@ final class StoreAudit {
         simulation.check(backlogs.isEmpty(), "backlogs of nobody: %s", backlogs);
     }
 
-    private static boolean isOver(Obligation o) {
+    private static boolean isOver(ExpectedDelivery o) {
         return (o.finished || o.rejected) && (o.holder == null || o.holder.completed);
     }
 

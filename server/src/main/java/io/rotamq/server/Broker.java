@@ -341,7 +341,7 @@ public final class Broker implements RunningBroker {
     private void awaitRoutes() {
         Cluster cluster = Objects.requireNonNull(node.cluster());
         long begun = System.nanoTime();
-        while (!cluster.hasHeard()) {
+        while (!cluster.hasSnapshot()) {
             if (System.nanoTime() - begun > STEP.toNanos()) {
                 LOG.warn("etcd has not listed the other nodes yet: no client gets in until it has");
                 return;

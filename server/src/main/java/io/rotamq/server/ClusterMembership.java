@@ -245,7 +245,8 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     /** Joins the cluster with this node. */
     void join(Node joining) {
         node = joining;
-        Objects.requireNonNull(joining.cluster()).beyond(ClusterMembership::warnOverPeerLimit);
+        Objects.requireNonNull(joining.cluster())
+                .onSlotsExhausted(ClusterMembership::warnOverPeerLimit);
         joining.joinCluster();
     }
 
@@ -255,7 +256,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
 
     private static String peerLimitProblem(List<String> peers) {
         return "plain subscribers at %s get nothing that is published here (groups do): more than %d other nodes"
-                .formatted(String.join(", ", peers), Cluster.MOST_PEERS);
+                .formatted(String.join(", ", peers), Cluster.MAXIMUM_PEERS);
     }
 
     @Override

@@ -2,6 +2,15 @@ package io.rotamq.core.cluster;
 
 import io.rotamq.core.adoption.PersistentRoutes;
 import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.membership.LocalNode;
+import io.rotamq.core.cluster.membership.Membership;
+import io.rotamq.core.cluster.membership.MembershipIndex;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.Peers;
+import io.rotamq.core.cluster.membership.PlaceholderMembers;
+import io.rotamq.core.cluster.membership.RemoteRoutes;
+import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.NodeRecord;
@@ -27,7 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster {
     /** The most peers whose plain subscribers a node can forward to. */
-    public static final int MOST_PEERS = Peers.SLOTS;
+    public static final int MAXIMUM_PEERS = Peers.SLOTS;
+
+    /**
+     * @deprecated use {@link #MAXIMUM_PEERS}
+     */
+    @Deprecated public static final int MOST_PEERS = MAXIMUM_PEERS;
 
     private final ClusterPorts ports;
     private final Channels channels;
@@ -97,10 +111,10 @@ public final class Cluster {
     }
 
     /**
-     * Sets the listener for peers that exceed {@link #MOST_PEERS}; before {@link #start}. It is
+     * Sets the listener for peers that exceed {@link #MAXIMUM_PEERS}; before {@link #start}. It is
      * called on the registry's thread.
      */
-    public void beyond(Consumer<String> listener) {
+    public void onSlotsExhausted(Consumer<String> listener) {
         remoteRoutes.onSlotsExhausted(listener);
     }
 
@@ -165,7 +179,7 @@ public final class Cluster {
     }
 
     /** Whether the registry's first snapshot has been applied. */
-    public boolean hasHeard() {
+    public boolean hasSnapshot() {
         return membership.hasSnapshot();
     }
 
@@ -210,6 +224,24 @@ public final class Cluster {
         }
         others.sort(Comparator.comparing(PeerSnapshot::node));
         return others;
+    }
+
+    /**
+     * @deprecated use {@link #hasSnapshot}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // kept only so that released modules link
+    public boolean hasHeard() {
+        return hasSnapshot();
+    }
+
+    /**
+     * @deprecated use {@link #onSlotsExhausted}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // kept only so that released modules link
+    public void beyond(Consumer<String> listener) {
+        onSlotsExhausted(listener);
     }
 
     ClusterShard shard(int shard) {

@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.forward.ForwardSettings;
+
 /**
  * Time-outs (in milliseconds) and limits for communication with peers.
  *

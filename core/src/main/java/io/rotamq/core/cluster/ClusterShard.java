@@ -1,6 +1,21 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.RemoteSession.Effect;
+import io.rotamq.core.cluster.forward.CreditUpdates;
+import io.rotamq.core.cluster.forward.FlushBarriers;
+import io.rotamq.core.cluster.forward.ForwardReceiver;
+import io.rotamq.core.cluster.forward.ForwardSettings;
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.PendingRemoteAck;
+import io.rotamq.core.cluster.forward.PendingRemoteAcks;
+import io.rotamq.core.cluster.forward.PlainForwarder;
+import io.rotamq.core.cluster.forward.RemoteDeliveries;
+import io.rotamq.core.cluster.membership.LocalNode;
+import io.rotamq.core.cluster.membership.Membership;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.RemoteSession;
+import io.rotamq.core.cluster.membership.RemoteSession.Effect;
+import io.rotamq.core.cluster.ownership.BacklogHandover;
+import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.index.TopicCache;
@@ -210,7 +225,7 @@ public final class ClusterShard {
 
     public void tick(long now) {
         deliveries.tick(now);
-        plainForwarder.tick(now, cluster.hasHeard());
+        plainForwarder.tick(now, cluster.hasSnapshot());
         remoteAcks.tick(now);
         receiver.retryUnstorable();
         keyQueues.tick(now);

@@ -1,5 +1,10 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.membership.LocalNode;
+import io.rotamq.core.cluster.membership.MembershipIndex;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.RemoteRoutes;
+import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.DuplicateFilter;
 import io.rotamq.core.link.Frame;

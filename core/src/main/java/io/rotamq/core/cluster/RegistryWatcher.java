@@ -2,6 +2,9 @@ package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.Cluster.OwnerListener;
 import io.rotamq.core.cluster.Cluster.RecordListener;
+import io.rotamq.core.cluster.membership.Membership;
+import io.rotamq.core.cluster.membership.MembershipIndex;
+import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;

@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
@@ -120,11 +120,12 @@ record OwnerRecord(
     long willFingerprint() {
         return will == null
                 ? 0
-                : (serial ^ (long) describe(will, new Facts()).toString().hashCode() << 1) | 1;
+                : (serial ^ (long) describe(will, new RecordFields()).toString().hashCode() << 1)
+                        | 1;
     }
 
     static OwnerRecord parse(String text) {
-        Facts fields = Facts.parse(text);
+        RecordFields fields = RecordFields.parse(text);
         long replacedAt = fields.number("replaced-epoch", 0);
         return new OwnerRecord(
                 fields.text("node", ""),
@@ -137,7 +138,7 @@ record OwnerRecord(
                 fields.text("source"));
     }
 
-    private static @Nullable Will will(Facts fields) {
+    private static @Nullable Will will(RecordFields fields) {
         String topic = fields.text("will");
         TopicName name =
                 topic == null ? null : TopicName.parse(topic.getBytes(StandardCharsets.UTF_8));
@@ -155,7 +156,7 @@ record OwnerRecord(
                 fields.text("will-user"));
     }
 
-    private static byte[] bytes(Facts fields, String name) {
+    private static byte[] bytes(RecordFields fields, String name) {
         try {
             return Base64.getUrlDecoder().decode(fields.text(name, ""));
         } catch (IllegalArgumentException e) {
@@ -166,8 +167,8 @@ record OwnerRecord(
 
     @Override
     public String toString() {
-        Facts fields =
-                new Facts()
+        RecordFields fields =
+                new RecordFields()
                         .with("node", node)
                         .with("incarnation", incarnation)
                         .with("serial", serial)
@@ -188,7 +189,7 @@ record OwnerRecord(
         return (will == null ? fields : describe(will, fields)).toString();
     }
 
-    private static Facts describe(Will last, Facts fields) {
+    private static RecordFields describe(Will last, RecordFields fields) {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         return fields.with("will", last.topic().toString())
                 .with("will-payload", base64.encodeToString(last.payload()))

@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.cluster.PendingRemoteAck;
+import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.route.Routes;

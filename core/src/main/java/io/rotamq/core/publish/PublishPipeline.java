@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.cluster.LocalShard;
-import io.rotamq.core.cluster.PendingRemoteAck;
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.publish.PublishResult.Accepted;

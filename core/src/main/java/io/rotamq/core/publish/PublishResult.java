@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.cluster.PendingRemoteAck;
+import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Backpressure;
 import java.util.List;

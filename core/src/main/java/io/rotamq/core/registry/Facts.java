@@ -1,86 +1,46 @@
 package io.rotamq.core.registry;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-
 /**
- * The fields of a {@link Registry} value, as space-separated {@code name=value} pairs. Operators
- * can read the format, and older releases skip unknown names. Not modified once it is built.
- * Internal.
+ * The former name of {@link RecordFields}, kept so that released modules still link.
+ *
+ * @deprecated use {@link RecordFields}
  */
+@Deprecated
 public final class Facts {
-    private final Map<String, String> values = new LinkedHashMap<>();
+    private final RecordFields fields;
 
-    public static Facts parse(String text) {
-        Facts facts = new Facts();
-        for (String fact : text.split(" ", -1)) {
-            int equals = fact.indexOf('=');
-            if (equals > 0) {
-                facts.read(fact.substring(0, equals), fact.substring(equals + 1));
-            }
-        }
-        return facts;
+    public Facts() {
+        this(new RecordFields());
     }
 
-    /**
-     * A field that cannot be decoded counts as absent: one damaged record must not stop the node.
-     */
-    private void read(String name, String encoded) {
-        try {
-            values.put(name, URLDecoder.decode(encoded, StandardCharsets.UTF_8));
-        } catch (IllegalArgumentException e) {
-            values.remove(name);
-        }
+    private Facts(RecordFields fields) {
+        this.fields = fields;
+    }
+
+    public static Facts parse(String text) {
+        return new Facts(RecordFields.parse(text));
     }
 
     public Facts with(String name, String value) {
-        values.put(name, value);
+        fields.with(name, value);
         return this;
     }
 
     public Facts with(String name, long value) {
-        return with(name, Long.toString(value));
-    }
-
-    public @Nullable String text(String name) {
-        return values.get(name);
+        fields.with(name, value);
+        return this;
     }
 
     public String text(String name, String otherwise) {
-        return values.getOrDefault(name, otherwise);
+        return fields.text(name, otherwise);
     }
 
-    /** A value that is not a number counts as absent. */
     public long number(String name, long otherwise) {
-        String value = values.get(name);
-        if (value == null) {
-            return otherwise;
-        }
-        try {
-            return Long.parseLong(value);
-        } catch (NumberFormatException e) {
-            return otherwise;
-        }
-    }
-
-    /** All fields by name. */
-    public Map<String, String> all() {
-        return Collections.unmodifiableMap(values);
+        return fields.number(name, otherwise);
     }
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        values.forEach(
-                (name, value) -> {
-                    text.append(text.isEmpty() ? "" : " ").append(name).append('=');
-                    text.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
-                });
-        return text.toString();
+        return fields.toString();
     }
 }

@@ -40,7 +40,7 @@ public record MemberRecord(
     }
 
     public static MemberRecord parse(String text) {
-        Facts fields = Facts.parse(text);
+        RecordFields fields = RecordFields.parse(text);
         String keys = fields.text("keys", "");
         return new MemberRecord(
                 (int) fields.number("qos", 0),
@@ -76,8 +76,8 @@ public record MemberRecord(
 
     @Override
     public String toString() {
-        Facts fields =
-                new Facts()
+        RecordFields fields =
+                new RecordFields()
                         .with("qos", qos)
                         .with("online", online ? 1 : 0)
                         .with("outlives", persistent ? 1 : 0)

@@ -21,7 +21,7 @@ public record NodeRecord(
     }
 
     public static NodeRecord parse(String text) {
-        Facts fields = Facts.parse(text);
+        RecordFields fields = RecordFields.parse(text);
         return new NodeRecord(
                 fields.number("incarnation", 0),
                 fields.text("address", ""),
@@ -32,8 +32,8 @@ public record NodeRecord(
 
     @Override
     public String toString() {
-        Facts fields =
-                new Facts()
+        RecordFields fields =
+                new RecordFields()
                         .with("incarnation", incarnation)
                         .with("address", address)
                         .with("protocol", protocol)

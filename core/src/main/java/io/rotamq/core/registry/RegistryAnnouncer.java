@@ -67,7 +67,9 @@ public final class RegistryAnnouncer implements Announcer {
         if (replicated) {
             storeRecord = recordFor(new RegistryKey.OfStore(node));
             storeRecord.leased = false;
-            set(storeRecord, new Facts().with("incarnation", record.incarnation()).toString());
+            set(
+                    storeRecord,
+                    new RecordFields().with("incarnation", record.incarnation()).toString());
         }
         registration = recordFor(new RegistryKey.OfNode(node));
         set(registration, record.toString());

@@ -1,6 +1,6 @@
 package io.rotamq.core.rule;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.RegistryKey;
 import java.util.Map;
 
@@ -17,7 +17,7 @@ public record Rule(String share, String filter, Map<String, String> texts) {
     }
 
     static Rule of(RegistryKey.OfRule key, String value) {
-        return new Rule(key.sharePattern(), key.filterPattern(), Facts.parse(value).all());
+        return new Rule(key.sharePattern(), key.filterPattern(), RecordFields.parse(value).all());
     }
 
     String key() {
@@ -29,7 +29,7 @@ public record Rule(String share, String filter, Map<String, String> texts) {
     }
 
     String value() {
-        Facts facts = new Facts();
+        RecordFields facts = new RecordFields();
         texts.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(each -> facts.with(each.getKey(), each.getValue()));

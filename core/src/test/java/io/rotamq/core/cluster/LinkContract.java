@@ -20,8 +20,8 @@ public abstract class LinkContract {
 
     protected Link a;
     protected Link b;
-    private final Ear atA = new Ear();
-    private final Ear atB = new Ear();
+    private final RecordingListener atA = new RecordingListener();
+    private final RecordingListener atB = new RecordingListener();
 
     /** A process of a node begins, with little room for what waits; an earlier one was closed. */
     protected abstract Link open(String node, long incarnation);

@@ -62,10 +62,10 @@ class SimLinkTest extends LinkContract {
         SimNetwork network = new SimNetwork(random, 20);
         SimLink a = network.join("a", 1);
         SimLink b = network.join("b", 1);
-        Ear atA = new Ear();
+        RecordingListener atA = new RecordingListener();
         boolean[] late = new boolean[1];
         a.listen(atA);
-        Ear atB = new Ear();
+        RecordingListener atB = new RecordingListener();
         b.listen(atB);
         atB.answer(frame -> late[0] |= atA.count("b down") >= stream(frame));
         a.connect("b", 1, "b");
@@ -113,7 +113,7 @@ class SimLinkTest extends LinkContract {
         StringBuilder diary = new StringBuilder();
         for (String node : List.of("a", "b", "c")) {
             SimLink link = network.join(node, 1);
-            Ear ear = new Ear();
+            RecordingListener ear = new RecordingListener();
             ear.answer(frame -> diary.append(node).append(Frames.text(frame)).append(' '));
             link.listen(ear);
         }
@@ -140,8 +140,8 @@ class SimLinkTest extends LinkContract {
 
     @Test
     void standsStillWhilePausedAndGoesOnLater() {
-        Ear atA = new Ear();
-        Ear atB = new Ear();
+        RecordingListener atA = new RecordingListener();
+        RecordingListener atB = new RecordingListener();
         a.listen(atA);
         b.listen(atB);
         a.connect("b", 7, "b");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -257,7 +257,9 @@ class ClusterMoveTest {
     void aNodeThatStopsPassesOverAnHeirWhoseMemoryIsFull(String full) {
         passesOver(
                 full,
-                box -> NodeInsight.memory(box.node).charge(NodeInsight.memory(box.node).limit()));
+                box ->
+                        NodeInternals.memory(box.node)
+                                .charge(NodeInternals.memory(box.node).limit()));
     }
 
     /** With a session that has a message, and with a backlog. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.DurableBroker.Peer;
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -20,7 +20,7 @@ class SessionSnapshotsTest {
 
     private SessionEntry entry(DurableBroker broker, String id) {
         for (int i = 0; i < 2; i++) {
-            SessionEntry found = NodeInsight.lifecycle(broker.shard(i)).find(id);
+            SessionEntry found = NodeInternals.lifecycle(broker.shard(i)).find(id);
             if (found != null) {
                 return found;
             }
@@ -30,23 +30,23 @@ class SessionSnapshotsTest {
 
     private SessionEntry pack(String id) {
         SessionEntry leaving = entry(here, id);
-        NodeInsight.lifecycle(here.shard(leaving.session().shard())).evict(leaving);
+        NodeInternals.lifecycle(here.shard(leaving.session().shard())).evict(leaving);
         leaving.migrationState(MigrationState.TRANSFERRED);
         Luggage luggage =
-                NodeInsight.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
+                NodeInternals.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
         Luggage arrived = Luggage.of(luggage.items());
         assertThat(arrived.toString()).isEqualTo(luggage.toString());
-        assertThat(NodeInsight.directory(there.node()).claim(id, 1)).isEqualTo(1);
-        Objects.requireNonNull(NodeInsight.snapshots(there.shard(1)).load(arrived));
+        assertThat(NodeInternals.directory(there.node()).claim(id, 1)).isEqualTo(1);
+        Objects.requireNonNull(NodeInternals.snapshots(there.shard(1)).load(arrived));
         return leaving;
     }
 
     /** What came meanwhile follows, and nothing stays. */
     private void follow(SessionEntry leaving) {
-        SessionSnapshots from = NodeInsight.snapshots(here.shard(leaving.session().shard()));
+        SessionSnapshots from = NodeInternals.snapshots(here.shard(leaving.session().shard()));
         leaving.session().transfer().snapshotAccepted();
         Luggage rest = Luggage.of(from.drainQueued(leaving, MigrationState.LOCAL).items());
-        NodeInsight.snapshots(there.shard(1))
+        NodeInternals.snapshots(there.shard(1))
                 .loadQueued(entry(there, leaving.session().clientId()), rest);
         from.deleteMoved(leaving);
         here.settle();
@@ -162,9 +162,9 @@ class SessionSnapshotsTest {
         here.settle();
         b.news();
         SessionEntry leaving = entry(here, "a");
-        SessionLifecycle from = NodeInsight.lifecycle(here.shard(leaving.session().shard()));
+        SessionLifecycle from = NodeInternals.lifecycle(here.shard(leaving.session().shard()));
         from.evict(leaving);
-        NodeInsight.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
+        NodeInternals.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
         from.endEvicted(leaving);
         here.settle();
         assertThat(b.news()).containsExactly("1/1/1");

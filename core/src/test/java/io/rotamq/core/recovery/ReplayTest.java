@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.Node;
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.port.Authenticator;
@@ -94,7 +94,7 @@ class ReplayTest {
         do {
             live.shard(0).run();
             live.shard(0).flush();
-        } while (store.run() > 0 || NodeInsight.hasMail(live.shard(0)));
+        } while (store.run() > 0 || NodeInternals.hasMail(live.shard(0)));
     }
 
     private static Node recovered(MemoryStore store) {
@@ -107,7 +107,7 @@ class ReplayTest {
 
     /** Taken from memory, as for another node. */
     private static Luggage state(Node node, String id) {
-        return NodeInsight.lifecycle(node.shard(0))
+        return NodeInternals.lifecycle(node.shard(0))
                 .find(id)
                 .session()
                 .transfer()

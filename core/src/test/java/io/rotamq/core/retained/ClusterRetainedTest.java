@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.GroupSettings;
 import java.util.ArrayList;
@@ -158,7 +158,7 @@ class ClusterRetainedTest {
         publisher.retain("t", 1, "x");
         publisher.retain("t", 1, "");
         world.settle();
-        RetainedStore retained = NodeInsight.retainedStore(world.box("n2").node);
+        RetainedStore retained = NodeInternals.retainedStore(world.box("n2").node);
         assertThat(retained.known("t")).isNotNull();
         world.skip(DAY - 1_000);
         world.pass(500);
@@ -336,7 +336,7 @@ class ClusterRetainedTest {
 
     /** What every topic has, with its version. */
     private List<String> versions(ClusterWorld world, String node) {
-        RetainedStore store = NodeInsight.retainedStore(world.box(node).node);
+        RetainedStore store = NodeInternals.retainedStore(world.box(node).node);
         List<String> all = new ArrayList<>();
         store.known("", 1 << 20)
                 .forEach(known -> all.add(known + " " + replayed(world, node, known.topic())));

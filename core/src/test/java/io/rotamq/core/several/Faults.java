@@ -1,6 +1,6 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Plan.Fault;
@@ -204,7 +204,7 @@ final class Faults {
                                 each ->
                                         each.isWorking()
                                                 && each.adopter == null
-                                                && NodeInsight.seesAll(
+                                                && NodeInternals.seesAll(
                                                         each.node(), world.plan.nodes()));
         if (stopping != null || !ready) {
             return;

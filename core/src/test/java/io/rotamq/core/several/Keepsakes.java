@@ -1,6 +1,6 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.several.Device.Wanted;
@@ -136,7 +136,7 @@ final class Keepsakes implements Account, Bystander {
     }
 
     private static @Nullable Version known(Host host, String topic) {
-        Frame.Retained known = NodeInsight.retained(host.node(), topic);
+        Frame.Retained known = NodeInternals.retained(host.node(), topic);
         return known == null ? null : known.version();
     }
 
@@ -250,7 +250,7 @@ final class Keepsakes implements Account, Bystander {
     /** What there is has to be the newest change that cannot be lost, or a newer one. */
     private @Nullable Change judge(String topic) {
         List<Change> all = Objects.requireNonNull(changes.get(topic));
-        Frame.Retained there = NodeInsight.retained(world.host(0).node(), topic);
+        Frame.Retained there = NodeInternals.retained(world.host(0).node(), topic);
         Change found = null;
         for (Change change : all) {
             if (there != null && change.version.equals(there.version())) {

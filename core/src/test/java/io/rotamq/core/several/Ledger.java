@@ -1,6 +1,6 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
@@ -247,7 +247,7 @@ final class Ledger implements Account, Bystander {
         return world.plan.replicated()
                 || !excluded
                 || wanted.isShared()
-                || NodeInsight.peers(at.node(), message.topic) == world.plan.nodes() - 1;
+                || NodeInternals.peers(at.node(), message.topic) == world.plan.nodes() - 1;
     }
 
     // ---- what happens to nodes
@@ -256,7 +256,7 @@ final class Ledger implements Account, Bystander {
     void killed(Host host) {
         rough = true;
         erased |= !world.plan.durable();
-        crashed += NodeInsight.open(host.node());
+        crashed += NodeInternals.open(host.node());
         for (Message message : messages.all()) {
             // Its publisher may have to repeat it, though it has crossed to other nodes.
             message.crashed |= message.host == host || message.senders.contains(host.name);

@@ -1,6 +1,6 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
@@ -206,10 +206,10 @@ final class Life {
             }
         }
         for (Host host : world.hosts()) {
-            if (NodeInsight.open(host.node()) > 0) {
-                return NodeInsight.open(host.node()) + " unanswered messages of " + host;
+            if (NodeInternals.open(host.node()) > 0) {
+                return NodeInternals.open(host.node()) + " unanswered messages of " + host;
             }
-            if (!NodeInsight.isAtRest(host.node())) {
+            if (!NodeInternals.isAtRest(host.node())) {
                 return "sessions on their way from " + host;
             }
             String[] waiting = new String[1];
@@ -231,7 +231,7 @@ final class Life {
         for (Device device : devices) {
             Set<String> owners = new HashSet<>();
             for (Host host : world.hosts()) {
-                if (!NodeInsight.clients(host.node(), List.of(device.id)).isEmpty()) {
+                if (!NodeInternals.clients(host.node(), List.of(device.id)).isEmpty()) {
                     owners.add(host.name);
                 }
             }
@@ -278,7 +278,7 @@ final class Life {
             empty(host, "groups", host.node().groups());
             empty(host, "bytes of messages", host.node().memoryUsed());
             empty(host, "bytes of sessions", host.node().sessionMemoryUsed());
-            empty(host, "unanswered messages", NodeInsight.open(host.node()));
+            empty(host, "unanswered messages", NodeInternals.open(host.node()));
         }
         for (String key : world.registries.values().keySet()) {
             if (!key.startsWith("n") && !(RegistryKey.parse(key) instanceof RegistryKey.OfStore)) {

@@ -6,9 +6,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several nodes under seeds (docs/simulation.md). A failure names its seed; {@code -Dsim.seed=N}
- * runs that one alone, {@code -Dsim.first=N -Dsim.seeds=N} others, {@code -Dsim.steps=N} makes each
- * piece of life longer, {@code -Dsim.trace=N} tells more of what happened before a failure.
+ * Several nodes under seeds (docs/internals/simulation.md). A failure names its seed; {@code
+ * -Dsim.seed=N} runs that one alone, {@code -Dsim.first=N -Dsim.seeds=N} others, {@code
+ * -Dsim.steps=N} makes each piece of life longer, {@code -Dsim.trace=N} tells more of what happened
+ * before a failure.
  */
 class SeveralNodesTest {
     private static final long FIRST = Long.getLong("sim.first", 1);

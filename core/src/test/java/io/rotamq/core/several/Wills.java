@@ -1,8 +1,8 @@
 package io.rotamq.core.several;
 
-import io.rotamq.core.NodeInsight;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
@@ -241,7 +241,7 @@ final class Wills implements Account, Bystander {
         String record = world.registries.values().get(key);
         String payload =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(fate.will.payload());
-        return record != null && payload.equals(Facts.parse(record).text("will-payload"));
+        return record != null && payload.equals(RecordFields.parse(record).text("will-payload"));
     }
 
     /**
@@ -255,7 +255,7 @@ final class Wills implements Account, Bystander {
             // A client that connects again at the same node does not wait for the registry.
             if (!fate.over
                     && fate.wire.host == host
-                    && !NodeInsight.isAtRest(host.node())
+                    && !NodeInternals.isAtRest(host.node())
                     && (fate.isGone() || !isRecorded(fate))) {
                 fate.open();
             }

@@ -4,7 +4,7 @@ import io.rotamq.core.cluster.SimNetwork;
 import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ final class World {
     /** The node that owns a session by the registry's word; null for none. */
     @Nullable String owner(String clientId) {
         String record = registries.values().get(new RegistryKey.OfOwner(clientId).text());
-        return record == null ? null : Facts.parse(record).text("node");
+        return record == null ? null : RecordFields.parse(record).text("node");
     }
 
     List<Host> hosts() {

@@ -1,6 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,12 +57,12 @@ public final class ClusterRecords {
         return parse(mirror.records(), peer -> peer.id().equals(leaseHolder(peer.node())));
     }
 
-    private static Map<String, Facts> under(String prefix, Map<String, String> records) {
-        Map<String, Facts> found = new TreeMap<>();
+    private static Map<String, RecordFields> under(String prefix, Map<String, String> records) {
+        Map<String, RecordFields> found = new TreeMap<>();
         records.forEach(
                 (key, value) -> {
                     if (key.startsWith(prefix)) {
-                        found.put(key.substring(prefix.length()), Facts.parse(value));
+                        found.put(key.substring(prefix.length()), RecordFields.parse(value));
                     }
                 });
         return found;
@@ -85,8 +85,9 @@ public final class ClusterRecords {
                                 groups.put(name, GroupRecord.of(name, facts));
                             }
                         });
-        int slots = (int) under(SLOTS, records).getOrDefault("", new Facts()).number("count", 0);
-        Map<String, Facts> removed = under(REMOVED, records);
+        int slots =
+                (int) under(SLOTS, records).getOrDefault("", new RecordFields()).number("count", 0);
+        Map<String, RecordFields> removed = under(REMOVED, records);
         Set<String> abandoned =
                 removed.entrySet().stream()
                         .filter(peer -> peer.getValue().number("abandoned", 0) == 1)
@@ -96,7 +97,7 @@ public final class ClusterRecords {
     }
 
     private String leaseHolder(String node) {
-        return Facts.parse(mirror.remoteValue(LIVE + node)).text("id", "");
+        return RecordFields.parse(mirror.remoteValue(LIVE + node)).text("id", "");
     }
 
     /** Whether etcd describes another cluster than the local disk does. */
@@ -117,7 +118,7 @@ public final class ClusterRecords {
         if (!holder.isEmpty() && !holder.equals(self.id())) {
             return "another running node is named " + self.node();
         }
-        String lease = new Facts().with("id", self.id()).with("process", process).toString();
+        String lease = new RecordFields().with("id", self.id()).with("process", process).toString();
         if (!lease.equals(mirror.remoteValue(LIVE + self.node()))) {
             mirror.lease(LIVE + self.node(), lease);
         } else if (!self.equals(topology().peer(self.id()))) {
@@ -145,13 +146,13 @@ public final class ClusterRecords {
     /** Fixes the number of slots, unless the cluster has one. */
     public void createSlots(int count) {
         if (topology().slots() == 0) {
-            mirror.update(SLOTS, new Facts().with("count", count));
+            mirror.update(SLOTS, new RecordFields().with("count", count));
         }
     }
 
     public void remove(String peer, boolean abandon) {
         if (!isRemoved(peer, abandon)) {
-            mirror.update(REMOVED + peer, new Facts().with("abandoned", abandon ? 1 : 0));
+            mirror.update(REMOVED + peer, new RecordFields().with("abandoned", abandon ? 1 : 0));
         }
     }
 

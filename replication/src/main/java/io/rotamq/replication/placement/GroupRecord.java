@@ -1,6 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -98,8 +98,8 @@ public record GroupRecord(
                 Set.of());
     }
 
-    Facts facts() {
-        return new Facts()
+    RecordFields facts() {
+        return new RecordFields()
                 .with("id", id.toString())
                 .with("term", term)
                 .with("leader", leader)
@@ -111,7 +111,7 @@ public record GroupRecord(
                 .with("lagging", String.join(" ", new TreeSet<>(lagging)));
     }
 
-    static GroupRecord of(GroupName name, Facts facts) {
+    static GroupRecord of(GroupName name, RecordFields facts) {
         return new GroupRecord(
                 name,
                 UUID.fromString(facts.text("id", "")),

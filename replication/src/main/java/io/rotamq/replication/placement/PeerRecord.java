@@ -1,6 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -45,8 +45,8 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
         return has(group instanceof GroupName.Slot ? Flag.LEADS_SLOTS : Flag.LEADS_NODE_STORES);
     }
 
-    Facts facts() {
-        return new Facts()
+    RecordFields facts() {
+        return new RecordFields()
                 .with("id", id)
                 .with("address", address)
                 .with("replicas", replicas)
@@ -55,7 +55,7 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
                         flags.stream().map(Flag::name).sorted().collect(Collectors.joining(" ")));
     }
 
-    static PeerRecord of(Facts facts) {
+    static PeerRecord of(RecordFields facts) {
         List<String> names = List.of(facts.text("flags", "").split(" ", -1));
         return new PeerRecord(
                 facts.text("id", ""),

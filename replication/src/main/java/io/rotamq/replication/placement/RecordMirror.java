@@ -1,6 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.Facts;
+import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -102,7 +102,7 @@ final class RecordMirror {
         if (!known.containsKey(CLUSTER)) {
             compareAndSet(
                     CLUSTER,
-                    new Facts()
+                    new RecordFields()
                             .with("id", UUID.randomUUID().toString())
                             .with(VERSION, 1)
                             .toString(),
@@ -129,7 +129,7 @@ final class RecordMirror {
     }
 
     private static long versionOf(String value) {
-        return Facts.parse(value).number(VERSION, 0);
+        return RecordFields.parse(value).number(VERSION, 0);
     }
 
     /** What etcd holds; empty if nothing. */
@@ -139,7 +139,7 @@ final class RecordMirror {
     }
 
     /** Tries to replace the version that the last refresh showed; a later one shows the outcome. */
-    void update(String key, Facts value) {
+    void update(String key, RecordFields value) {
         if (isCurrent()) {
             compareAndSet(key, value.with(VERSION, version(key) + 1).toString(), false);
         }

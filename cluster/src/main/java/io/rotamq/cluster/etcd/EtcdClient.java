@@ -1,0 +1,409 @@
+package io.rotamq.cluster.etcd;
+
+import io.grpc.Status;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
+import io.rotamq.cluster.tls.ReloadingSslContext;
+import io.rotamq.core.registry.Registry;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link Registry} on etcd. One thread does all the work and runs all callbacks; other threads
+ * only queue requests. It uses one etcd member at a time, in an {@link EtcdSession}, and moves to
+ * the next member when the session ends.
+ */
+public final class EtcdClient implements Registry, AutoCloseable {
+    /** Named after the public class, by which operators know and filter these lines. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.rotamq.cluster.EtcdRegistry");
+
+    /** etcd counts as unreachable after this long without a successful request. */
+    private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    private static final long TICK_MILLIS = 50;
+    private static final long MAXIMUM_BACKOFF_MILLIS = 1000;
+    private static final long WARNING_INTERVAL = TimeUnit.SECONDS.toNanos(30);
+    private static final String SPACE_REMEDY =
+            "; compact and defragment etcd, disarm its alarm, and run it with"
+                    + " --auto-compaction-retention";
+
+    /** A request queued by another thread. */
+    private sealed interface Request {
+        record ToWrite(EtcdWrite write) implements Request {}
+
+        record ToRead(String key, Reading reading, long since) implements Request {}
+    }
+
+    private final EtcdOptions settings;
+    private final List<Endpoint> endpoints;
+    private final EtcdKeys keys;
+    private final EtcdCounters counters;
+    private final @Nullable ReloadingSslContext tls;
+    private final EventLoopGroup network;
+    private final ScheduledExecutorService loop =
+            Executors.newSingleThreadScheduledExecutor(
+                    new DefaultThreadFactory("rotamq-registry", true));
+    private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final EtcdSession.Context common;
+
+    // Confined to the loop.
+    private final EtcdWrites writes;
+    private final Deque<Request.ToRead> pendingReads = new ArrayDeque<>();
+    private @Nullable Watcher watcher;
+    private @Nullable EtcdSession session;
+    private Endpoint endpoint;
+    private long lease;
+    private int attempts;
+    private int next;
+    private boolean current;
+    private long closeBy;
+    private long warnedAt;
+
+    // Written by the loop, read by any thread.
+    private volatile @Nullable EtcdChannel channel;
+    private volatile long lastResponse;
+    private volatile String lastFailure = "not connected yet";
+    private volatile @Nullable String writeRefusal;
+
+    /** Does not connect before {@link #watch}. */
+    public EtcdClient(
+            EtcdOptions settings, @Nullable ReloadingSslContext tls, EtcdCounters counters) {
+        this.settings = settings;
+        endpoints = settings.endpoints();
+        this.tls = tls;
+        this.counters = counters;
+        network =
+                new MultiThreadIoEventLoopGroup(
+                        1,
+                        new DefaultThreadFactory("rotamq-registry-io", true),
+                        NioIoHandler.newFactory());
+        endpoint = endpoints.getFirst();
+        keys = new EtcdKeys(settings.prefix());
+        writes = new EtcdWrites(keys, counters, EtcdClient::invoke);
+        lastResponse = System.nanoTime() - UNREACHABLE_AFTER;
+        common =
+                new EtcdSession.Context(
+                        settings,
+                        keys,
+                        keys.fence(UUID.randomUUID().toString()),
+                        counters,
+                        new SessionEvents());
+        loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public @Nullable String writeRefusal() {
+        return writeRefusal;
+    }
+
+    @Override
+    public void watch(Watcher listener) {
+        loop.execute(
+                () -> {
+                    watcher = listener;
+                    connect();
+                });
+    }
+
+    @Override
+    public void write(Write write, Answer answer) {
+        submit(new Request.ToWrite(new EtcdWrite(write, answer, System.nanoTime())));
+    }
+
+    @Override
+    public void read(String key, Reading reading) {
+        submit(new Request.ToRead(key, reading, System.nanoTime()));
+    }
+
+    private void submit(Request request) {
+        requests.add(request);
+        if (closing.get()) {
+            failQueued();
+        } else if (!woken.getAndSet(true)) {
+            try {
+                loop.execute(this::drainRequests);
+            } catch (RejectedExecutionException e) {
+                failQueued();
+            }
+        }
+    }
+
+    /** The thread that dequeues a request answers it, so each is answered exactly once. */
+    private void failQueued() {
+        for (Request request = requests.poll(); request != null; request = requests.poll()) {
+            switch (request) {
+                case Request.ToWrite(EtcdWrite write) -> write.answer().failed("closed");
+                case Request.ToRead reading -> reading.reading().failed("closed");
+            }
+        }
+    }
+
+    private void drainRequests() {
+        woken.set(false);
+        for (Request request = requests.poll(); request != null; request = requests.poll()) {
+            switch (request) {
+                case Request.ToWrite(EtcdWrite write) -> writes.add(write);
+                case Request.ToRead reading -> read(reading);
+            }
+        }
+        writes.pump();
+    }
+
+    private void read(Request.ToRead request) {
+        EtcdSession active = session;
+        if (active == null || !active.isOpen()) {
+            pendingReads.add(request);
+            return;
+        }
+        active.read(
+                keys.bytes(request.key()),
+                response -> {
+                    counters.readings.incrementAndGet();
+                    Entry found =
+                            response.getKvsCount() == 0 ? null : keys.entry(response.getKvs(0));
+                    invoke(() -> request.reading().found(found));
+                },
+                status -> fail(request, EtcdReply.text(status)));
+    }
+
+    private void fail(Request.ToRead request, String reason) {
+        counters.failures.incrementAndGet();
+        invoke(() -> request.reading().failed(reason));
+    }
+
+    @Override
+    public State state() {
+        return System.nanoTime() - lastResponse < UNREACHABLE_AFTER
+                ? new State.Serving()
+                : new State.Unreachable(lastFailure);
+    }
+
+    private void connect() {
+        if (session != null || closing.get()) {
+            return;
+        }
+        endpoint = endpoints.get(next);
+        next = (next + 1) % endpoints.size();
+        counters.endpoint = endpoint.toString();
+        try {
+            channel = new EtcdChannel(endpoint, settings, tls, network, loop);
+        } catch (RuntimeException e) { // the executor would swallow it and never connect again
+            retry(e.toString());
+            return;
+        }
+        EtcdSession created = new EtcdSession(common, channel, lease);
+        session = created;
+        created.begin();
+    }
+
+    private void retry(String reason) {
+        lastFailure = reason;
+        if (closing.get()) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (attempts <= endpoints.size() || now - warnedAt >= WARNING_INTERVAL) {
+            warnedAt = now;
+            LOG.warn("No connection with etcd at {}, trying again: {}", endpoint, reason);
+        }
+        loop.schedule(this::connect, backoff(), TimeUnit.MILLISECONDS);
+        attempts++;
+    }
+
+    /** No delay until every endpoint has failed once; then exponential back-off. */
+    private long backoff() {
+        int rounds = attempts / endpoints.size();
+        return rounds == 0 ? 0 : Math.min(MAXIMUM_BACKOFF_MILLIS, 50L << Math.min(rounds, 5));
+    }
+
+    private void tick() {
+        try {
+            long now = System.nanoTime();
+            EtcdSession active = session;
+            if (active != null) {
+                active.tick(now);
+            }
+            if (session == null || !session.isOpen()) {
+                expire(now - settings.callTimeout().toNanos());
+            }
+            if (closeBy != 0 && (writes.isEmpty() || now - closeBy >= 0)) {
+                finish();
+            }
+        } catch (RuntimeException e) {
+            // Top of the loop: an exception would cancel all later ticks.
+            LOG.error("The registry's periodic work failed", e);
+        }
+    }
+
+    /** Fails the requests that have waited too long for a connection. */
+    private void expire(long before) {
+        String reason = "etcd is unreachable: " + lastFailure;
+        writes.expire(before, reason);
+        while (!pendingReads.isEmpty() && pendingReads.element().since() - before < 0) {
+            fail(pendingReads.remove(), reason);
+        }
+    }
+
+    /** Runs a caller's callback; its failure must not stop the registry. */
+    private static void invoke(Runnable callback) {
+        try {
+            callback.run();
+        } catch (RuntimeException e) {
+            LOG.error("A registry callback failed", e);
+        }
+    }
+
+    /** Handles the events of the current session, on the loop. */
+    private final class SessionEvents implements EtcdSession.Listener {
+        @Override
+        public void established(EtcdSession active) {
+            counters.connections.incrementAndGet();
+            LOG.info("Connected with etcd at {}", endpoint);
+            lease = active.lease();
+            writes.use(active);
+            while (!pendingReads.isEmpty()) {
+                read(pendingReads.remove());
+            }
+        }
+
+        @Override
+        public void responded() {
+            lastResponse = System.nanoTime();
+        }
+
+        @Override
+        public void writeRefusal(@Nullable Status reason) {
+            String before = writeRefusal;
+            writeRefusal = reason == null ? null : "etcd refuses writes: " + EtcdReply.text(reason);
+            if (reason != null && before == null) {
+                LOG.error("{}{}", writeRefusal, EtcdReply.isOutOfSpace(reason) ? SPACE_REMEDY : "");
+            } else if (reason == null && before != null) {
+                LOG.info("etcd accepts writes again");
+            }
+        }
+
+        @Override
+        public void leaseLost() {
+            LOG.warn("The etcd lease has expired: other nodes took this one for lost");
+            lease = 0;
+            counters.leasesLost.incrementAndGet();
+            invoke(watcher()::leaseLost);
+        }
+
+        @Override
+        public void snapshot(List<Entry> entries, long revision) {
+            current = true;
+            attempts = 0;
+            counters.snapshots.incrementAndGet();
+            long before = counters.revision.getAndSet(revision);
+            if (revision < before) {
+                LOG.warn(
+                        "etcd went back from revision {} to {}: rewriting this node's records",
+                        before,
+                        revision);
+            }
+            invoke(() -> watcher().snapshot(entries, revision));
+        }
+
+        @Override
+        public void changed(List<Change> changes, long revision) {
+            counters.revision.set(revision);
+            invoke(() -> watcher().changed(changes, revision));
+        }
+
+        @Override
+        public void ended(EtcdSession active, String reason) {
+            retry(reason);
+            lease = active.lease();
+            writes.use(null);
+            session = null;
+            if (current) {
+                current = false;
+                invoke(() -> watcher().outdated(reason));
+            }
+        }
+
+        private Watcher watcher() {
+            return Objects.requireNonNull(watcher);
+        }
+    }
+
+    /**
+     * Finishes the queued requests within the call time-out, then revokes the lease, so that all
+     * leased keys disappear at once. Blocks until that is done.
+     */
+    @Override
+    public void close() {
+        if (closing.getAndSet(true)) {
+            return;
+        }
+        loop.execute(
+                () -> {
+                    drainRequests();
+                    closeBy = System.nanoTime() + settings.callTimeout().toNanos();
+                });
+        try {
+            long timeout = 3 * settings.callTimeout().toMillis();
+            if (!ended.await(timeout, TimeUnit.MILLISECONDS)) {
+                LOG.warn("The etcd lease could not be revoked in time; it will expire");
+            }
+            awaitLastAnswers();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        network.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        failQueued();
+    }
+
+    /** Lets the failure callbacks of calls in flight run before the loop stops. */
+    private void awaitLastAnswers() throws InterruptedException {
+        EtcdChannel last = channel;
+        if (last != null) {
+            last.close();
+            last.awaitTermination(Duration.ofSeconds(1));
+        }
+        loop.shutdown();
+        loop.awaitTermination(1, TimeUnit.SECONDS);
+    }
+
+    private void finish() {
+        closeBy = 0;
+        EtcdSession active = session;
+        if (active == null || !active.isOpen()) {
+            end();
+        } else {
+            active.revoke(this::end);
+        }
+    }
+
+    private void end() {
+        lastFailure = "closed";
+        lastResponse = System.nanoTime() - UNREACHABLE_AFTER;
+        if (session != null) {
+            session.end("closed");
+        }
+        expire(System.nanoTime());
+        ended.countDown();
+    }
+}

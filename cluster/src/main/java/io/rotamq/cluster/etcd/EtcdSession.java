@@ -1,0 +1,318 @@
+package io.rotamq.cluster.etcd;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.rotamq.core.registry.Registry.Change;
+import io.rotamq.core.registry.Registry.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The life cycle of one connection to one etcd member: log in, confirm the lease, write the fence
+ * key, then write, read and watch. Any failure ends the session, and the next one starts from
+ * scratch, so no partial state is ever resumed. Confined to the registry's thread.
+ */
+final class EtcdSession implements EtcdWrites.Sender {
+    private static final long HEARTBEAT = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+    private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
+
+    /** Receives the session's events. */
+    interface Listener {
+        /** Writes may be sent. */
+        void established(EtcdSession session);
+
+        /** etcd has completed a request that needs a quorum. */
+        void responded();
+
+        /** etcd rejects all new values for this reason; null if it accepts them again. */
+        void writeRefusal(@Nullable Status reason);
+
+        /** The session's lease has expired. */
+        void leaseLost();
+
+        void snapshot(List<Entry> entries, long revision);
+
+        void changed(List<Change> changes, long revision);
+
+        /** The session has ended. Called once. */
+        void ended(EtcdSession session, String reason);
+    }
+
+    private final EtcdOptions settings;
+    private final EtcdChannel channel;
+    private final ByteString fence;
+    private final Duration failoverTimeout;
+    private final EtcdCounters counters;
+    private final Listener listener;
+    private final EtcdAuth auth;
+    private final EtcdLease lease;
+    private final EtcdWatch watch;
+    private final long startedAt = System.nanoTime();
+    private long fenceRevision;
+    private boolean heartbeatPending;
+    private long beaten;
+    private boolean ended;
+
+    /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
+    private boolean probeWanted;
+
+    private long nextProbe;
+
+    /** The state that all sessions of a process share. */
+    record Context(
+            EtcdOptions settings,
+            EtcdKeys keys,
+            ByteString fence,
+            EtcdCounters counters,
+            Listener listener) {}
+
+    EtcdSession(Context common, EtcdChannel channel, long leaseId) {
+        this.settings = common.settings;
+        this.channel = channel;
+        this.fence = common.fence;
+        this.counters = common.counters;
+        this.listener = common.listener;
+        failoverTimeout = failoverTimeout(settings);
+        // Only a lease that is running out makes the login urgent.
+        auth =
+                new EtcdAuth(
+                        channel,
+                        settings.login(),
+                        leaseId == 0 ? settings.callTimeout() : failoverTimeout);
+        lease = new EtcdLease(channel, this, settings.leaseSeconds(), failoverTimeout, leaseId);
+        watch = new EtcdWatch(channel, this, common.keys, counters);
+    }
+
+    /** With several endpoints, a slow member is abandoned after one second. */
+    private static Duration failoverTimeout(EtcdOptions settings) {
+        Duration limit = settings.callTimeout();
+        Duration second = Duration.ofSeconds(1);
+        return settings.endpoints().size() > 1 && limit.compareTo(second) > 0 ? second : limit;
+    }
+
+    /** Makes a call and passes on its response unless the session has ended. A failure ends it. */
+    <T> void call(Consumer<StreamObserver<T>> request, Consumer<T> then) {
+        auth.call(request, answer -> unlessEnded(() -> then.accept(answer)), this::fail);
+    }
+
+    private void unlessEnded(Runnable action) {
+        if (!ended) {
+            action.run();
+        }
+    }
+
+    private void fail(Status status) {
+        noteRefusal(status);
+        end(EtcdReply.text(status));
+    }
+
+    void begin() {
+        auth.logIn(() -> unlessEnded(lease::begin), this::fail);
+    }
+
+    /** Logs in again and continues if the status calls for a new token; otherwise returns false. */
+    boolean renewToken(Status status, Runnable then) {
+        if (!auth.needsNewToken(status)) {
+            return false;
+        }
+        auth.logIn(() -> unlessEnded(then), this::fail);
+        return true;
+    }
+
+    void leased(long id) {
+        counters.lease.set(id);
+        call(put(fence), this::fenceSet);
+    }
+
+    private Consumer<StreamObserver<PutResponse>> put(ByteString key) {
+        PutRequest request = PutRequest.newBuilder().setKey(key).setLease(lease.id()).build();
+        return reply -> channel.kv().put(request, reply);
+    }
+
+    private Consumer<StreamObserver<RangeResponse>> get(ByteString key, Duration timeout) {
+        RangeRequest request = RangeRequest.newBuilder().setKey(key).build();
+        return reply -> channel.kv(timeout).range(request, reply);
+    }
+
+    private void fenceSet(PutResponse response) {
+        fenceRevision = response.getHeader().getRevision();
+        listener.responded();
+        listener.writeRefusal(null);
+        listener.established(this);
+        watch.begin();
+    }
+
+    void leaseLost() {
+        counters.lease.set(0);
+        listener.leaseLost();
+        end("the lease ran out");
+    }
+
+    void tick(long now) {
+        lease.tick(now);
+        watch.tick(now);
+        if (ended) {
+            return;
+        }
+        if (fenceRevision == 0) {
+            if (now - startedAt > 2 * settings.callTimeout().toNanos()) {
+                end("no answer");
+            }
+        } else if (!heartbeatPending && now - beaten >= HEARTBEAT) {
+            sendHeartbeat(now);
+        } else if (probeWanted && now - nextProbe >= 0) {
+            probe();
+        }
+    }
+
+    /** Whether the status means that etcd takes no new value, whatever the request. */
+    private boolean noteRefusal(Status status) {
+        boolean refusal =
+                status.getCode() == Status.Code.PERMISSION_DENIED || EtcdReply.isOutOfSpace(status);
+        if (refusal && !ended) {
+            listener.writeRefusal(status);
+            if (!probeWanted) {
+                probeWanted = true;
+                nextProbe = System.nanoTime() + PROBE_INTERVAL;
+            }
+        }
+        return refusal;
+    }
+
+    /** A plain put, because deletes and nested transactions succeed on a full etcd too. */
+    private void probe() {
+        probeWanted = false;
+        auth.call(
+                put(fence.concat(PROBE_SUFFIX)),
+                _ -> listener.writeRefusal(null),
+                status -> {
+                    if (!noteRefusal(status)) {
+                        end(EtcdReply.text(status));
+                    }
+                });
+    }
+
+    /** Reads the fence key, which needs a quorum and shows that the lease is still valid. */
+    private void sendHeartbeat(long now) {
+        heartbeatPending = true;
+        beaten = now;
+        call(get(fence, failoverTimeout), this::beaten);
+    }
+
+    private void beaten(RangeResponse response) {
+        heartbeatPending = false;
+        listener.responded();
+        if (response.getKvsCount() == 0 || response.getKvs(0).getModRevision() != fenceRevision) {
+            fenced();
+        }
+    }
+
+    @Override
+    public void fenced() {
+        end("the fence is gone or another");
+    }
+
+    @Override
+    public TxnRequest.Builder begin(TxnRequest.Builder batch) {
+        return batch.addCompare(
+                Compare.newBuilder()
+                        .setKey(fence)
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setResult(Compare.CompareResult.EQUAL)
+                        .setModRevision(fenceRevision));
+    }
+
+    @Override
+    public void send(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure) {
+        counters.requests.incrementAndGet();
+        auth.<TxnResponse>call(
+                reply -> channel.kv().txn(batch, reply),
+                response -> {
+                    unlessEnded(listener::responded);
+                    success.accept(response);
+                },
+                status -> {
+                    noteRefusal(status);
+                    endIfBroken(status);
+                    failure.accept(status);
+                });
+    }
+
+    /** A rejected request does not mean that the connection is broken. */
+    private void endIfBroken(Status status) {
+        switch (status.getCode()) {
+            case INVALID_ARGUMENT, PERMISSION_DENIED, RESOURCE_EXHAUSTED, NOT_FOUND -> {}
+            default -> end("write: " + EtcdReply.text(status));
+        }
+    }
+
+    @Override
+    public void changed(long revision) {
+        watch.expect(revision);
+    }
+
+    /** Reads one key. Exactly one of the callbacks is called, once. */
+    void read(ByteString key, Consumer<RangeResponse> success, Consumer<Status> failure) {
+        counters.requests.incrementAndGet();
+        auth.call(get(key, settings.callTimeout()), success, failure);
+    }
+
+    void snapshot(List<Entry> entries, long revision) {
+        listener.snapshot(entries, revision);
+    }
+
+    void changed(List<Change> changes, long revision) {
+        listener.changed(changes, revision);
+    }
+
+    @Override
+    public long lease() {
+        return lease.id();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return fenceRevision != 0 && !ended;
+    }
+
+    void end(String reason) {
+        if (!ended) {
+            ended = true;
+            counters.watchLost();
+            channel.close();
+            listener.ended(this, reason);
+        }
+    }
+
+    /** Revokes the lease, and then runs the action whether or not that succeeded. */
+    void revoke(Runnable then) {
+        long id = lease.id();
+        if (id == 0) {
+            then.run();
+            return;
+        }
+        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
+        auth.<LeaseRevokeResponse>call(
+                reply -> channel.lease().leaseRevoke(request, reply),
+                _ -> then.run(),
+                _ -> then.run());
+    }
+}

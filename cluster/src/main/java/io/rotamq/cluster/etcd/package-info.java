@@ -1,0 +1,7 @@
+/**
+ * The etcd client behind the registry: sessions, leases, batched writes and the watch. Internal.
+ */
+@NullMarked
+package io.rotamq.cluster.etcd;
+
+import org.jspecify.annotations.NullMarked;

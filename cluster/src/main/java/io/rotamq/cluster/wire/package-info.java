@@ -1,0 +1,5 @@
+/** The link's binary encoding: frames, the handshake and heartbeats. Internal. */
+@NullMarked
+package io.rotamq.cluster.wire;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,172 @@
+package io.rotamq.core.cluster.forward;
+
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.Member;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sends credit updates to peers when a member's window reopens, and periodically when they
+ * underestimate it. Owned by the shard.
+ */
+public final class CreditUpdates {
+    /** The credit that one peer assumes for one local member. */
+    static final class PeerCredit {
+        static final long NONE = -1;
+
+        final Peer peer;
+        final Session session;
+        final Member member;
+
+        /** The peer's process that this state belongs to. */
+        int process;
+
+        /** The revision at which the peer saw the member join. */
+        long joined;
+
+        /** Deliveries sent under this window epoch or an earlier one are refused. */
+        long refusedEpoch = NONE;
+
+        /** The free credit last reported to the peer. */
+        int reported;
+
+        PeerCredit(Peer peer, Session session, Member member) {
+            this.peer = peer;
+            this.session = session;
+            this.member = member;
+        }
+
+        /** Resets the state for a new process of the peer or a new registration of the member. */
+        void resetIfChanged(int currentProcess, long joinRevision) {
+            if (process != currentProcess || joined != joinRevision) {
+                process = currentProcess;
+                joined = joinRevision;
+                refusedEpoch = NONE;
+            }
+        }
+
+        /** The member's free credit now. */
+        int free() {
+            return session.isOnline() ? session.window().room() : 0;
+        }
+
+        /** Whether the peer assumes at most half of the member's free credit. */
+        boolean isUnderestimated(int free) {
+            return free > 0 && reported <= free / 2;
+        }
+    }
+
+    private final LocalShard shard;
+    private final Link link;
+    private final Map<Member, List<PeerCredit>> peerCredits = new LinkedHashMap<>();
+    private final Set<Session> ready = new LinkedHashSet<>();
+
+    public CreditUpdates(LocalShard shard, Link link) {
+        this.shard = shard;
+        this.link = link;
+    }
+
+    PeerCredit credit(Peer peer, Session session, Member member) {
+        List<PeerCredit> all = peerCredits.computeIfAbsent(member, m -> new ArrayList<>(2));
+        for (PeerCredit credit : all) {
+            if (credit.peer == peer) {
+                return credit;
+            }
+        }
+        PeerCredit created = new PeerCredit(peer, session, member);
+        all.add(created);
+        return created;
+    }
+
+    /** Queues an update for the peers that consider the session full. */
+    public void windowReopened(Session session) {
+        if (ready.isEmpty()) {
+            shard.later(this::sendReady);
+        }
+        ready.add(session);
+    }
+
+    private void sendReady() {
+        Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
+        List<Session> all = List.copyOf(ready);
+        ready.clear();
+        for (Session session : all) {
+            for (Subscription subscription : session.subscriptions()) {
+                Member member = subscription.member();
+                if (member != null) {
+                    peerCredits.getOrDefault(member, List.of()).stream()
+                            .filter(credit -> credit.reported == 0)
+                            .forEach(credit -> add(due, credit));
+                }
+            }
+        }
+        send(due);
+    }
+
+    private static void add(Map<Peer, List<PeerCredit>> due, PeerCredit credit) {
+        due.computeIfAbsent(credit.peer, p -> new ArrayList<>()).add(credit);
+    }
+
+    /** Periodically corrects underestimates and removes departed members. */
+    public void refresh() {
+        Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
+        peerCredits.entrySet().removeIf(entry -> entry.getKey().hasLeft());
+        for (List<PeerCredit> all : peerCredits.values()) {
+            for (PeerCredit credit : all) {
+                if (credit.peer.isReachable() && credit.isUnderestimated(credit.free())) {
+                    add(due, credit);
+                }
+            }
+        }
+        send(due);
+    }
+
+    private void send(Map<Peer, List<PeerCredit>> due) {
+        due.forEach(
+                (peer, all) -> {
+                    List<Frame.Room.Free> members = new ArrayList<>(all.size());
+                    for (PeerCredit credit : all) {
+                        int free = credit.free();
+                        if (free == 0) {
+                            credit.session.markCreditUpdateDue();
+                        } else {
+                            members.add(free(credit, free));
+                        }
+                    }
+                    if (!members.isEmpty()
+                            && link.send(peer.name(), new Frame.Room(members))
+                                    == Link.Sent.QUEUED) {
+                        all.forEach(credit -> credit.reported = credit.free());
+                    }
+                });
+    }
+
+    private static Frame.Room.Free free(PeerCredit credit, int free) {
+        Member member = credit.member;
+        return new Frame.Room.Free(
+                member.group().toString(), credit.session.clientId(), member.joined(), free);
+    }
+
+    /** Earlier updates may have been lost with the previous connection. */
+    public void linkUp(Peer peer) {
+        for (List<PeerCredit> all : peerCredits.values()) {
+            for (PeerCredit credit : all) {
+                if (credit.peer == peer) {
+                    credit.reported = 0;
+                }
+            }
+        }
+    }
+
+    public void peerLost(Peer peer) {
+        peerCredits.values().forEach(all -> all.removeIf(credit -> credit.peer == peer));
+    }
+}

@@ -1,0 +1,218 @@
+package io.rotamq.core.cluster.forward;
+
+import io.rotamq.core.cluster.forward.PendingForward.ToMember;
+import io.rotamq.core.cluster.membership.RemoteSession.Effect;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.trace.TraceEvent;
+import io.rotamq.core.trace.Tracer;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+
+/**
+ * Applies the outcome of a remote delivery to its group: credit, key locks, stored references and
+ * redispatch. Owned by the sending shard.
+ */
+final class DeliveryOutcomes {
+    private final LocalShard shard;
+    private final OrderedForwards ordering;
+
+    /** Redispatched, but not back in the backlog yet. */
+    private final Deque<ToMember> returning = new ArrayDeque<>(0);
+
+    DeliveryOutcomes(LocalShard shard, OrderedForwards ordering) {
+        this.shard = shard;
+        this.ordering = ordering;
+    }
+
+    Collection<ToMember> returning() {
+        return returning;
+    }
+
+    void answered(ToMember delivery, Frame.Answer answer, long sequence) {
+        switch (answer.verdict()) {
+            case ACCEPTED -> {
+                updateCredit(delivery, answer.free(), sequence);
+                accepted(delivery);
+            }
+            case TOO_LARGE -> {
+                updateCredit(delivery, answer.free(), sequence);
+                delivery.releaseAck();
+                delivery.member.drop(DropReason.TOO_LARGE, shard.meter(), delivery.message);
+                finish(delivery);
+            }
+            case BUSY -> {
+                Effect effect = delivery.session.refused(delivery.epoch, sequence);
+                refused(delivery);
+                apply(delivery, effect);
+            }
+            case GONE -> {
+                if (delivery.session.markOffline(delivery.epoch, sequence)) {
+                    memberChanged(delivery.member);
+                    refused(delivery);
+                } else {
+                    refused(delivery);
+                    apply(delivery, Effect.CREDIT); // it may have reconnected
+                }
+            }
+            case UNSTORABLE, NOT_OWNER -> {
+                delivery.session.pause(delivery.epoch);
+                refused(delivery);
+            }
+        }
+    }
+
+    /** No answer came. True if the delivery must be retried with the same process. */
+    boolean unanswered(ToMember delivery) {
+        if (delivery.session.isKeyQueues()) {
+            ordering.halt(delivery.member.group());
+        }
+        if (delivery.isPinnedToPeer()) {
+            delivery.releaseAck();
+            releaseCredit(delivery);
+            return true;
+        }
+        uncertain(delivery);
+        if (delivery.qos == 1) {
+            redispatch(delivery);
+        } else {
+            delivery.releaseAck();
+            finish(delivery);
+        }
+        return false;
+    }
+
+    /** The process is gone. QoS 2 may have reached the client, so it is dropped [MQTT-4.8.2-5]. */
+    void lost(ToMember delivery) {
+        if (delivery.qos == 1) {
+            uncertain(delivery);
+            redispatch(delivery);
+            return;
+        }
+        delivery.member.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
+        finish(delivery);
+    }
+
+    /** Returns the message before the credit, so that an ordered group cannot overtake it. */
+    void redispatch(ToMember delivery) {
+        Group group = delivery.member.group();
+        MessageStore messageStore = shard.messageStore();
+        if (messageStore != null && delivery.ref != null && delivery.qos == 2) {
+            messageStore.markUnsent(delivery.ref);
+            eraseForward(delivery);
+        }
+        shard.requeueLater(
+                group, new BacklogEntry(delivery.message, null, delivery.lock, delivery.ref));
+        returning.add(delivery);
+        shard.later(returning::remove);
+        if (delivery.session.isKeyQueues()) {
+            ordering.halt(group);
+            ordering.remove(group);
+        }
+        delivery.releaseAck();
+        releaseCredit(delivery);
+    }
+
+    private void uncertain(ToMember delivery) {
+        shard.meter().count(Counter.CLUSTER_UNCERTAIN);
+        Tracer tracer = shard.meter().tracer();
+        if (tracer.isOn() && delivery.qos == 1) {
+            tracer.event(TraceEvent.Step.RETURN)
+                    .message(delivery.message)
+                    .group(delivery.member.group().toString())
+                    .client(delivery.session.clientId())
+                    .with(TraceEvent.Field.PEER, delivery.peer.name())
+                    .with(TraceEvent.Field.REASON, "uncertain")
+                    .record();
+        }
+    }
+
+    /** Finishes a delivery that was in doubt, once the peer's receipts show whether it arrived. */
+    void resolved(ToMember delivery, boolean accepted) {
+        if (accepted) {
+            accepted(delivery);
+        } else {
+            redispatch(delivery);
+        }
+    }
+
+    private void eraseForward(ToMember delivery) {
+        MessageStore messageStore = shard.messageStore();
+        if (messageStore != null && delivery.forward != null && delivery.ref != null) {
+            messageStore.deleteRecord(
+                    MessageRef.backlog(delivery.ref.stored(), delivery.forward.text()));
+        }
+    }
+
+    private void accepted(ToMember delivery) {
+        delivery.releaseAck();
+        if (delivery.keepsKeyLocked()) {
+            eraseForward(delivery);
+            shard.drop(delivery.ref);
+            return;
+        }
+        if (delivery.lock != null) {
+            shard.groups().keyLocks().returnedToOwner(delivery.lock);
+        }
+        finish(delivery);
+    }
+
+    private void refused(ToMember delivery) {
+        shard.meter().count(Counter.CLUSTER_REFUSED);
+        redispatch(delivery);
+    }
+
+    private void memberChanged(Member member) {
+        Group group = member.group();
+        group.refresh(member);
+        if (group.pending() > 0) {
+            shard.requestDispatch(group);
+        }
+    }
+
+    /** This node is no longer responsible for the message. */
+    private void finish(ToMember delivery) {
+        eraseForward(delivery);
+        shard.drop(delivery.ref);
+        if (delivery.lock != null) {
+            shard.unlock(delivery.lock);
+        }
+        if (delivery.session.isKeyQueues()) {
+            ordering.remove(delivery.member.group());
+        }
+    }
+
+    private void updateCredit(ToMember delivery, int free, long sequence) {
+        if (delivery.claimed) {
+            delivery.claimed = false;
+            apply(delivery, delivery.session.accepted(delivery.epoch, free, sequence));
+        }
+    }
+
+    private void releaseCredit(ToMember delivery) {
+        if (delivery.claimed) {
+            delivery.claimed = false;
+            apply(delivery, delivery.session.returned(delivery.epoch));
+        }
+    }
+
+    private void apply(ToMember delivery, Effect effect) {
+        Member member = delivery.member;
+        switch (effect) {
+            case NOTHING -> {}
+            case DRAINED -> shard.resumeDispatch(member.group());
+            case CREDIT -> {
+                if (member.group().pending() > 0) {
+                    shard.requestDispatch(member);
+                }
+            }
+        }
+    }
+}

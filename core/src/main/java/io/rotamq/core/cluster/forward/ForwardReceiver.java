@@ -1,0 +1,294 @@
+package io.rotamq.core.cluster.forward;
+
+import io.rotamq.core.cluster.forward.CreditUpdates.PeerCredit;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.durable.ForwardKey;
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.Receipts;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.Verdict;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.link.RequestIds;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.KeyLock;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.DispatchAttempt;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.strategy.Window;
+import io.rotamq.core.trace.TraceEvent;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers messages that peers forward to this shard, and answers each frame. For a group the
+ * sender has already chosen the member, so no other member is tried here. Owned by the shard.
+ */
+public final class ForwardReceiver {
+    /** Size limit of the caches of publishers and parsed filters, which avoid allocation. */
+    private static final int CACHE_SIZE = 4_096;
+
+    private final LocalShard shard;
+    private final Link link;
+    private final CreditUpdates credits;
+
+    /** Plain messages that wait for disk space; their senders' windows bound them. */
+    private final Deque<Runnable> unstorable = new ArrayDeque<>(0);
+
+    private final Map<String, Publisher> publishers = new HashMap<>();
+    private final Map<String, Publisher> tracedPublishers = new HashMap<>();
+    private final Map<String, SubscriptionFilter> groups = new HashMap<>();
+
+    public ForwardReceiver(LocalShard shard, Link link, CreditUpdates credits) {
+        this.shard = shard;
+        this.link = link;
+        this.credits = credits;
+    }
+
+    /** Delivers a message to the plain (non-shared) subscribers of this node. */
+    public void receivePlain(Peer peer, Frame.Plain frame) {
+        shard.meter().count(Counter.CLUSTER_ARRIVED);
+        retryUnstorable();
+        deliver(peer, frame);
+    }
+
+    public void retryUnstorable() {
+        for (int left = unstorable.size(); left > 0 && shard.canStore(); left--) {
+            unstorable.remove().run();
+        }
+    }
+
+    private void deliver(Peer peer, Frame.Plain frame) {
+        Message message =
+                shard.meter().tracer().isOn()
+                        ? traced(frame.message(), peer)
+                        : message(frame.message());
+        shard.meter().tracer().hop(TraceEvent.Step.RECEIVE, message, peer.name(), null, null);
+        shard.deliverPlain(
+                message,
+                new LocalShard.PlainCallback() {
+                    @Override
+                    public void committed() {
+                        answer(peer, frame.id(), Verdict.ACCEPTED, 0);
+                    }
+
+                    @Override
+                    public void failed() {
+                        if (peer.isReplicated() && shard.receipts() != null) {
+                            // The sender keeps its copy, and refuses publishes once it has too
+                            // many.
+                            unstorable.add(() -> deliver(peer, frame));
+                        } else {
+                            answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
+                        }
+                    }
+                });
+    }
+
+    /** Applies a peer's change of a retained message; true if the change was new here. */
+    public boolean receiveRetained(Frame.Retained frame) {
+        return shard.retain(message(frame.message()), frame.version());
+    }
+
+    private Message message(Carried carried) {
+        return message(carried, shard.nextArrival());
+    }
+
+    public Message message(Carried carried, long arrival) {
+        return message(carried, publisher(carried.publisher()), arrival);
+    }
+
+    private Message message(Carried carried, Publisher publisher, long arrival) {
+        return Message.forwarded(
+                carried.publish(),
+                publisher,
+                arrival,
+                carried.identity(),
+                carried.remaining(),
+                shard.now());
+    }
+
+    /** The publisher carries the peer's name, so that a plain subscriber's trace shows the hop. */
+    private Message traced(Carried carried, Peer peer) {
+        Publisher publisher = tracedPublishers.get(carried.publisher());
+        if (publisher == null || !peer.name().equals(publisher.node())) {
+            if (tracedPublishers.size() >= CACHE_SIZE) {
+                tracedPublishers.clear();
+            }
+            publisher = new Publisher(carried.publisher(), peer.name());
+            tracedPublishers.put(carried.publisher(), publisher);
+        }
+        return message(carried, publisher, shard.nextArrival());
+    }
+
+    private Publisher publisher(String clientId) {
+        if (publishers.size() >= CACHE_SIZE) {
+            publishers.clear();
+        }
+        return publishers.computeIfAbsent(clientId, Publisher::new);
+    }
+
+    /** Delivers a message to the group member that the peer chose, or refuses it. */
+    public void receiveDirected(Peer peer, Frame.Directed frame) {
+        Session session = shard.session(frame.member());
+        Member member = session == null ? null : member(session, frame.group());
+        if (session == null || member == null || frame.joined() < member.joined()) {
+            answer(peer, frame.id(), Verdict.GONE, 0);
+            return;
+        }
+        if (frame.held() && !peer.name().equals(member.group().keyOwnerNode())) {
+            // Another node owns the key queues now, and it must know of every locked key.
+            answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
+            return;
+        }
+        PeerCredit credit = credits.credit(peer, session, member);
+        credit.resetIfChanged(RequestIds.process(frame.id()), frame.joined());
+        if (frame.view() <= credit.refusedEpoch) {
+            answer(peer, frame.id(), Verdict.BUSY, 0);
+            return;
+        }
+        Message message = message(frame.message());
+        Grant grant = member.grant();
+        long claim = claim(session, member, grant, message);
+        if (claim < 0 && claim != DispatchAttempt.QUEUED_OFFLINE) {
+            credit.refusedEpoch = frame.view();
+            credit.reported = 0;
+            session.markCreditUpdateDue();
+            boolean offline = claim == Window.OFFLINE;
+            answer(peer, frame.id(), offline ? Verdict.GONE : Verdict.BUSY, 0);
+            return;
+        }
+        Verdict refusal = refusal(session, member, grant, message);
+        if (refusal != null) {
+            if (claim >= 0 && grant.qosOf(message) > 0) {
+                session.unclaim(claim);
+            }
+            answer(peer, frame.id(), refusal, reportCredit(credit));
+            return;
+        }
+        accept(credit, frame, message, grant, claim);
+    }
+
+    private @Nullable Member member(Session session, String group) {
+        SubscriptionFilter cached = groups.get(group);
+        SubscriptionFilter filter = cached == null ? SubscriptionFilter.parse(group) : cached;
+        if (filter == null) {
+            return null;
+        }
+        if (cached == null) {
+            if (groups.size() >= CACHE_SIZE) {
+                groups.clear();
+            }
+            groups.put(group, filter);
+        }
+        Subscription subscription = session.subscription(filter);
+        return subscription == null ? null : subscription.member();
+    }
+
+    /**
+     * Claims a credit as a local group would. A negative result other than {@link
+     * DispatchAttempt#QUEUED_OFFLINE} means that the member cannot take the message.
+     */
+    private static long claim(Session session, Member member, Grant grant, Message message) {
+        boolean counted = grant.qosOf(message) > 0;
+        long claim = counted ? session.window().claim() : session.window().peek();
+        return claim == Window.OFFLINE && counted && member.queuesWhileOffline()
+                ? DispatchAttempt.QUEUED_OFFLINE
+                : claim;
+    }
+
+    private @Nullable Verdict refusal(
+            Session session, Member member, Grant grant, Message message) {
+        if (!session.fits(message, grant)) {
+            return Verdict.TOO_LARGE;
+        }
+        boolean stores = grant.qosOf(message) > 0 && member.group().isDurable();
+        return stores && !shard.canStore() ? Verdict.UNSTORABLE : null;
+    }
+
+    /** Takes responsibility for the message, and answers once its records are committed. */
+    private void accept(
+            PeerCredit credit, Frame.Directed frame, Message message, Grant grant, long claim) {
+        shard.meter().count(Counter.CLUSTER_ARRIVED);
+        shard.meter()
+                .tracer()
+                .hop(
+                        TraceEvent.Step.RECEIVE,
+                        message,
+                        credit.peer.name(),
+                        frame.group(),
+                        frame.member());
+        Member member = credit.member;
+        MessageStore messageStore = shard.messageStore();
+        long since = shard.written();
+        MessageRef ref =
+                messageStore != null
+                                && grant.qosOf(message) > 0
+                                && (frame.stored() || member.group().isDurable())
+                        ? messageStore.storeForGroup(message, member.group())
+                        : null;
+        if (frame.stored()) {
+            storeReceipt(credit.peer, frame.id(), message);
+        }
+        KeyLock lock = frame.held() ? shard.adoptLock(member.group(), message) : null;
+        credit.session.deliver(member, grant, message, claim, lock, ref);
+        reportCredit(credit);
+        shard.afterCommit(
+                since,
+                new Journal.Action() {
+                    @Override
+                    public void committed() {
+                        // Reads the window again: a credit update may have been sent meanwhile.
+                        answer(credit.peer, frame.id(), Verdict.ACCEPTED, reportCredit(credit));
+                    }
+
+                    @Override
+                    public void failed() {
+                        answer(credit.peer, frame.id(), Verdict.UNSTORABLE, reportCredit(credit));
+                    }
+                });
+    }
+
+    /**
+     * Stores a QoS 2 receipt in the same batch as the message, so that after any crash the sender
+     * can ask whether the message arrived.
+     */
+    public void storeReceipt(Peer peer, long frameId, Message message) {
+        Receipts receipts = message.qos() == 2 ? shard.receipts() : null;
+        MessageStore messageStore = shard.messageStore();
+        if (receipts != null && messageStore != null) {
+            long scope = Receipts.scope(peer.name());
+            long receipt = ForwardKey.receiptOf(frameId, message.identity());
+            receipts.add(scope, receipt, 0);
+            receipts.put(messageStore.journal().record(), scope, receipt, 0);
+        }
+    }
+
+    private static int reportCredit(PeerCredit credit) {
+        int free = credit.free();
+        credit.reported = free;
+        if (free == 0) {
+            credit.session.markCreditUpdateDue();
+        }
+        return free;
+    }
+
+    /** Answers a frame, and records the verdict so that a resent copy gets the same answer. */
+    public void answer(Peer peer, long id, Verdict verdict, int free) {
+        if (id == Frame.UNANSWERED) {
+            return;
+        }
+        peer.duplicates().answered(id, verdict);
+        peer.answer(link, new Frame.Answer(id, verdict, free));
+    }
+}

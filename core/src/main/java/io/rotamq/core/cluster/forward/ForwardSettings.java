@@ -1,0 +1,12 @@
+package io.rotamq.core.cluster.forward;
+
+/**
+ * The cluster settings that forwarding uses. Times are in milliseconds. Internal.
+ *
+ * @param answerTimeout after this time an unanswered message is in doubt
+ * @param peerWait how long messages for an unreachable peer are queued
+ * @param peerBytes limit on the bytes queued for the plain subscribers of one peer
+ * @param replicated whether this node's store is replicated
+ */
+public record ForwardSettings(
+        long answerTimeout, long peerWait, long peerBytes, boolean replicated) {}

@@ -1,0 +1,56 @@
+package io.rotamq.core.cluster.forward;
+
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SessionPort;
+import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.strategy.Message;
+import org.jspecify.annotations.Nullable;
+
+/** The operations of one shard that forwarding needs. Called only on that shard. */
+public interface LocalShard extends SessionPort {
+    /** The session of a client, if it is on this shard. */
+    @Nullable Session session(String clientId);
+
+    /** The backlogs of the groups that the shard owns. */
+    GroupOwner groups();
+
+    /** Returns a message to its group through the mailbox, as the group may be dispatching. */
+    void requeueLater(Group group, BacklogEntry pending);
+
+    /** Delivers a message to the plain subscribers of all shards. */
+    void deliverPlain(Message message, PlainCallback callback);
+
+    /** Applies a peer's change of a retained message; true if the change was new here. */
+    boolean retain(Message message, Frame.Version version);
+
+    /** The next arrival number, which orders messages on this node. */
+    long nextArrival();
+
+    /** The journal's write position, to be passed to {@link #afterCommit}. */
+    long written();
+
+    /** Runs an action after the commit, or at once if nothing was written since that position. */
+    void afterCommit(long since, Journal.Action action);
+
+    /** Whether the store accepts new messages. */
+    boolean canStore();
+
+    /** Submits the journal's pending writes to the store. */
+    void flushJournal();
+
+    /** Runs an action in a later turn of this shard. */
+    void later(Runnable action);
+
+    /** The outcome of a delivery to plain subscribers. */
+    interface PlainCallback {
+        /** Every shard has the message, and its records are committed. */
+        void committed();
+
+        /** The commit failed, so the message may not be stored. */
+        void failed();
+    }
+}

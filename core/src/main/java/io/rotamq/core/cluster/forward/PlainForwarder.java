@@ -1,0 +1,412 @@
+package io.rotamq.core.cluster.forward;
+
+import io.rotamq.core.cluster.forward.PendingForward.ToNode;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.durable.ForwardKey;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Frame.Verdict;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.link.RequestIds;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.trace.TraceEvent;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Forwards messages to the plain (non-shared) subscribers of other nodes, one copy per node. QoS 1
+ * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
+ * when the link to the same process comes back. Owned by the publisher's shard.
+ *
+ * <p>Between replicated nodes, copies for persistent subscribers are stored with the publish and
+ * resent to whichever process has the peer's store, for as long as it takes.
+ */
+public final class PlainForwarder {
+    private static final String UNREACHABLE = "the node cannot be reached";
+    private static final String QUEUE_FULL = "the queue for the node is full (cluster.link.queue)";
+
+    private static final int MAXIMUM_BARRIERS = 256;
+
+    private final LocalShard shard;
+    private final Link link;
+    private final RequestIds ids;
+    private final PendingRemoteAcks remoteAcks;
+    private final ForwardSettings settings;
+    private final Map<Peer, PeerQueue> queues = new LinkedHashMap<>();
+
+    /** The unanswered copies for one peer, in order. */
+    private static final class PeerQueue {
+        final Peer peer;
+        final Map<Long, ToNode> inFlight = new LinkedHashMap<>();
+
+        /** Waiting for a commit or for room in {@link #inFlight}; with replication only. */
+        final Deque<ToNode> queued = new ArrayDeque<>(0);
+
+        /** The stored copies among those in flight and those queued, in order. */
+        final SequencedSet<ToNode> stored = new LinkedHashSet<>();
+
+        final Deque<Barrier> barriers = new ArrayDeque<>(0);
+        final String recordKey;
+        long storedBytes;
+
+        /** The peer's process that the link last connected to. */
+        long incarnation;
+
+        /** The size of the copies that are only in memory. */
+        long bytes;
+
+        boolean up;
+
+        /** Whether the link has not accepted some copy, so that later ones must wait behind it. */
+        boolean stalled;
+
+        /** When the link went down. */
+        long downSince;
+
+        PeerQueue(Peer peer) {
+            this.peer = peer;
+            this.recordKey = new ForwardKey(peer.name(), 0, "").text();
+        }
+
+        int size() {
+            return inFlight.size() + queued.size();
+        }
+    }
+
+    /** An action that waits until the stored copies up to an identifier are confirmed. */
+    private record Barrier(long id, Runnable action) {}
+
+    public PlainForwarder(
+            LocalShard shard,
+            Link link,
+            RequestIds ids,
+            PendingRemoteAcks remoteAcks,
+            ForwardSettings settings) {
+        this.shard = shard;
+        this.link = link;
+        this.ids = ids;
+        this.remoteAcks = remoteAcks;
+        this.settings = settings;
+    }
+
+    /** The number of unanswered copies. */
+    public int inFlight() {
+        return queues.values().stream().mapToInt(PeerQueue::size).sum();
+    }
+
+    /** Runs an action after all earlier copies, or never: the peer repeats its request. */
+    public void whenFlushed(Peer peer, Runnable action) {
+        PeerQueue queue = queue(peer);
+        if (queue.stored.isEmpty()) {
+            if (queue.up && !queue.stalled) {
+                action.run();
+            }
+        } else if (queue.up && queue.barriers.size() < MAXIMUM_BARRIERS) {
+            queue.barriers.add(new Barrier(queue.stored.getLast().id, action));
+        }
+    }
+
+    public boolean hasStored(Peer peer) {
+        PeerQueue queue = queues.get(peer);
+        return queue != null && !queue.stored.isEmpty();
+    }
+
+    public boolean isFull(Peer peer) {
+        return queue(peer).storedBytes >= settings.peerBytes();
+    }
+
+    public void restore(Peer peer, Message message, MessageRef ref) {
+        countPossibleDuplicate(message);
+        addStored(queue(peer), message, ref);
+    }
+
+    /** Across a crash, only QoS 2 is deduplicated. */
+    private void countPossibleDuplicate(Message message) {
+        if (message.qos() == 1) {
+            shard.meter().count(Counter.CLUSTER_UNCERTAIN);
+        }
+    }
+
+    private void addStored(PeerQueue queue, Message message, MessageRef ref) {
+        ToNode copy = new ToNode(ids.next(), queue.peer, message);
+        copy.ref = ref;
+        queue.stored.add(copy);
+        queue.storedBytes += message.size();
+        shard.memory().charge(message.size());
+        enqueue(queue, copy);
+    }
+
+    private void enqueue(PeerQueue queue, ToNode copy) {
+        queue.queued.add(copy);
+        if (queue.up) {
+            remoteAcks.track(copy, shard.now());
+            advance(queue);
+        }
+    }
+
+    public void confirmed() {
+        queues.values().forEach(this::advance);
+    }
+
+    private void advance(PeerQueue queue) {
+        while (queue.up
+                && !queue.queued.isEmpty()
+                && queue.inFlight.size() < RequestIds.MAXIMUM_IN_FLIGHT
+                && !queue.queued.element().awaitsPublish(shard.index())) {
+            ToNode next = queue.queued.remove();
+            queue.inFlight.put(RequestIds.key(next.id), next);
+            queue.stalled = queue.stalled || !transmit(next);
+        }
+    }
+
+    private PeerQueue queue(Peer peer) {
+        PeerQueue known = queues.get(peer);
+        if (known != null) {
+            return known;
+        }
+        PeerQueue created = new PeerQueue(peer);
+        created.downSince = shard.now();
+        queues.put(peer, created);
+        return created;
+    }
+
+    public void send(Peer peer, Message message, boolean store) {
+        shard.meter().tracer().hop(TraceEvent.Step.FORWARD, message, peer.name(), null, null);
+        PeerQueue queue = queue(peer);
+        if (message.qos() == 0) {
+            sendOnce(peer, queue, message);
+            return;
+        }
+        MessageStore messageStore = store ? shard.messageStore() : null;
+        if (messageStore != null) {
+            MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
+            ref.backlogRecord(false).put(messageStore.journal().record());
+            addStored(queue, message, ref);
+            return;
+        }
+        long now = shard.now();
+        boolean givenUp = !queue.up && now - queue.downSince >= settings.peerWait();
+        if (givenUp
+                || queue.bytes + message.size() > settings.peerBytes()
+                || queue.size() - queue.stored.size() >= RequestIds.MAXIMUM_IN_FLIGHT) {
+            shard.meter()
+                    .dropMessage(
+                            DropReason.PEER_LOST,
+                            peer,
+                            message,
+                            null,
+                            givenUp ? UNREACHABLE : QUEUE_FULL);
+            return;
+        }
+        ToNode copy = new ToNode(ids.next(), peer, message);
+
+        NodeRecord registered = peer.record();
+        copy.incarnation = registered == null ? peer.incarnation() : registered.incarnation();
+        queue.bytes += message.size();
+        shard.memory().charge(message.size());
+        if (settings.replicated() && message.qos() == 2) {
+            enqueue(queue, copy);
+            return;
+        }
+        queue.inFlight.put(RequestIds.key(copy.id), copy);
+        if (queue.up) {
+            remoteAcks.track(copy, now);
+            queue.stalled = queue.stalled || !transmit(copy);
+        }
+    }
+
+    private void sendOnce(Peer peer, PeerQueue queue, Message message) {
+        Frame frame = new Frame.Plain(Frame.UNANSWERED, Carried.of(message, shard.now()));
+        if (queue.up && link.send(peer.name(), frame) == Link.Sent.QUEUED) {
+            shard.meter().count(Counter.CLUSTER_PLAIN);
+        } else {
+            shard.meter()
+                    .dropMessage(
+                            DropReason.PEER_LOST,
+                            peer,
+                            message,
+                            null,
+                            queue.up ? QUEUE_FULL : UNREACHABLE);
+        }
+    }
+
+    private boolean transmit(ToNode copy) {
+        Frame frame = new Frame.Plain(copy.id, Carried.of(copy.message, shard.now()));
+        copy.sent = link.send(copy.peer.name(), frame) == Link.Sent.QUEUED;
+        copy.sentAt = shard.now();
+        if (copy.sent) {
+            shard.meter().count(Counter.CLUSTER_PLAIN);
+        }
+        return copy.sent;
+    }
+
+    /** False if the answer is for no copy in flight. */
+    public boolean answered(Peer peer, Frame.Answer answer) {
+        PeerQueue queue = queue(peer);
+        ToNode copy = queue.inFlight.remove(RequestIds.key(answer.id()));
+        if (copy == null) {
+            return false;
+        }
+        release(queue, copy);
+        if (answer.verdict() != Verdict.ACCEPTED) {
+            shard.meter()
+                    .dropMessage(
+                            DropReason.STORAGE,
+                            peer,
+                            copy.message,
+                            null,
+                            "the node cannot store it");
+        }
+        if (queue.up
+                && queue.stalled
+                && queue.inFlight.values().stream().limit(1).noneMatch(first -> first.sent)) {
+            // Everything that was sent is answered, so continue without waiting for a tick.
+            sendUnsent(queue);
+        }
+        advance(queue);
+        return true;
+    }
+
+    private void release(PeerQueue queue, ToNode copy) {
+        if (copy.ref == null) {
+            queue.bytes -= copy.message.size();
+        } else {
+            queue.stored.remove(copy);
+            queue.storedBytes -= copy.message.size();
+            shard.drop(copy.ref);
+            long oldest = queue.stored.isEmpty() ? Long.MAX_VALUE : queue.stored.getFirst().id;
+            while (!queue.barriers.isEmpty() && queue.barriers.element().id() < oldest) {
+                queue.barriers.remove().action().run();
+            }
+        }
+        assert queue.bytes >= 0 && queue.storedBytes >= 0 : "a copy is released once";
+        shard.memory().release(copy.message.size());
+        copy.releaseAck();
+    }
+
+    public void tick(long now, boolean peersKnown) {
+        for (PeerQueue queue : queues.values()) {
+            if (queue.up) {
+                resendOverdue(queue, now);
+                if (queue.stalled) {
+                    sendUnsent(queue);
+                }
+            } else if (peersKnown
+                    && !queue.stored.isEmpty()
+                    && !queue.peer.isReplicated()
+                    && !queue.peer.isLive()) {
+                drop(queue, _ -> true, UNREACHABLE);
+            } else if (now - queue.downSince >= settings.peerWait()) {
+                dropUnstored(queue);
+            }
+        }
+    }
+
+    /**
+     * Resends overdue copies. The answer may have been lost; the peer deduplicates and repeats it.
+     */
+    private void resendOverdue(PeerQueue queue, long now) {
+        for (ToNode copy : queue.inFlight.values()) {
+            if (!copy.sent
+                    || now - copy.sentAt < settings.answerTimeout()
+                    || link.sinceCongested(queue.peer.name()) < settings.answerTimeout()) {
+                return;
+            }
+            if (!transmit(copy)) {
+                queue.stalled = true;
+                return;
+            }
+        }
+    }
+
+    private void sendUnsent(PeerQueue queue) {
+        queue.stalled = false;
+        for (ToNode copy : queue.inFlight.values()) {
+            if (!copy.sent && !transmit(copy)) {
+                queue.stalled = true;
+                return;
+            }
+        }
+    }
+
+    private void dropUnstored(PeerQueue queue) {
+        if (queue.bytes > 0) {
+            drop(queue, each -> each.ref == null, UNREACHABLE);
+        }
+        queue.stalled = false;
+    }
+
+    private void drop(PeerQueue queue, Predicate<ToNode> which, String reason) {
+        List<ToNode> lost =
+                Stream.concat(queue.inFlight.values().stream(), queue.queued.stream())
+                        .filter(which)
+                        .toList();
+        queue.inFlight.values().removeIf(which);
+        queue.queued.removeIf(which);
+        shard.meter()
+                .dropMessages(
+                        DropReason.PEER_LOST,
+                        queue.peer,
+                        lost.stream().map(each -> each.message).toList(),
+                        reason);
+        lost.forEach(each -> release(queue, each));
+    }
+
+    /** Handles a broken link: copies in flight must be resent, and publishers stop waiting. */
+    public void linkDown(Peer peer) {
+        PeerQueue queue = queue(peer);
+        if (queue.up) {
+            queue.up = false;
+            queue.downSince = shard.now();
+        }
+        for (ToNode copy : queue.inFlight.values()) {
+            copy.sent = false;
+            copy.releaseAck();
+        }
+        queue.barriers.clear();
+    }
+
+    /** Handles a new link stream. Copies addressed to an earlier process are dropped. */
+    public void linkUp(Peer peer, long incarnation) {
+        linkDown(peer);
+        PeerQueue queue = queue(peer);
+        queue.up = true;
+        drop(
+                queue,
+                each -> each.incarnation != incarnation && each.incarnation != 0,
+                "the node has restarted");
+        if (queue.incarnation != incarnation) {
+            queue.incarnation = incarnation;
+            queue.inFlight.values().stream()
+                    .filter(each -> each.ref != null)
+                    .forEach(each -> countPossibleDuplicate(each.message));
+        }
+        sendUnsent(queue);
+        advance(queue);
+    }
+
+    /** Handles a peer that has lost its registration. */
+    public void peerLost(Peer peer) {
+        if (hasStored(peer)) {
+            linkDown(peer);
+            dropUnstored(queue(peer));
+            return;
+        }
+        PeerQueue queue = queues.remove(peer);
+        if (queue != null) {
+            dropUnstored(queue);
+        }
+    }
+}

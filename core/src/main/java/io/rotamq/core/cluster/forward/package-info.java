@@ -1,0 +1,7 @@
+/**
+ * Forwards messages between nodes: sending, receiving, answers, credit and redelivery. Internal.
+ */
+@NullMarked
+package io.rotamq.core.cluster.forward;
+
+import org.jspecify.annotations.NullMarked;

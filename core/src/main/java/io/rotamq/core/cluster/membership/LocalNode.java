@@ -1,0 +1,45 @@
+package io.rotamq.core.cluster.membership;
+
+import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The operations of the local node that the cluster code needs. Any thread. */
+public interface LocalNode {
+    int shards();
+
+    /** Runs an action on a shard's event loop. */
+    void execute(int shard, Runnable action);
+
+    Routes routes();
+
+    /** Schedules the dispatch of a group's backlog, after its members or their credit changed. */
+    void requestDispatch(Group group);
+
+    /** Schedules the dispatch of queued messages to a member that has credit again. */
+    void requestDispatch(Member member);
+
+    /** Schedules the clean-up of a group whose last member has left. */
+    void groupEnded(Group group);
+
+    RetainedStore retained();
+
+    /** The shard that owns a client's session; -1 if there is none. */
+    int shardOf(String clientId);
+
+    /** Runs an action on a shard after every shard has processed its current mailbox. */
+    default void afterAllShards(int shard, Runnable action) {
+        AtomicInteger left = new AtomicInteger(shards());
+        Runnable countDown =
+                () -> {
+                    if (left.decrementAndGet() == 0) {
+                        execute(shard, action);
+                    }
+                };
+        for (int i = 0; i < shards(); i++) {
+            execute(i, countDown);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.rotamq.core.cluster.membership;
+
+import io.rotamq.core.registry.MemberRecord;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.strategy.Window;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offline stand-ins for members whose node has lost its registration, so that their groups keep
+ * their backlogs and go on collecting. A placeholder lasts as long as its session, plus a grace
+ * period in which the node can register again or the client can subscribe elsewhere.
+ *
+ * <p>Records of persistent members are not leased, so the surviving nodes remove them here. Guarded
+ * by the monitor of {@link MembershipIndex}.
+ */
+public final class PlaceholderMembers {
+    private static final long NOT_STARTED = Long.MAX_VALUE;
+
+    private final LocalNode node;
+    private final Registry registry;
+    private final long grace;
+    private final Predicate<RegistryKey.OfMember> sessionExists;
+    private final Map<RegistryKey.OfMember, Placeholder> placeholders = new LinkedHashMap<>();
+    private long positions;
+
+    public PlaceholderMembers(
+            LocalNode node,
+            Registry registry,
+            long grace,
+            Predicate<RegistryKey.OfMember> sessionExists) {
+        this.node = node;
+        this.registry = registry;
+        this.grace = grace;
+        this.sessionExists = sessionExists;
+    }
+
+    boolean isEmpty() {
+        return placeholders.isEmpty();
+    }
+
+    /** Must precede the withdrawal of the real member, which might end the group. */
+    void add(RegistryKey.OfMember key, MemberRecord record) {
+        SubscriptionFilter filter = SubscriptionFilter.parse(key.group());
+        if (filter == null || !filter.isShared() || placeholders.containsKey(key)) {
+            return;
+        }
+        Member member =
+                node.routes()
+                        .admit(
+                                filter,
+                                new OfflineSession(
+                                        key.node(), key.clientId(), record.durable(), new Window()),
+                                Grant.of(record.qos(), false, false, 0, 0),
+                                KeyFilter.of(record.keys()),
+                                added ->
+                                        added.group().admit(added, Roster.ELSEWHERE | ++positions));
+        placeholders.put(key, new Placeholder(key, member));
+    }
+
+    void remove(RegistryKey.OfMember key) {
+        Placeholder placeholder = placeholders.remove(key);
+        if (placeholder != null && node.routes().leave(placeholder.member)) {
+            node.groupEnded(placeholder.member.group());
+        }
+    }
+
+    /** Restarts all grace periods: without the registry no node or client can come back. */
+    void postpone() {
+        placeholders.values().forEach(placeholder -> placeholder.deadline = NOT_STARTED);
+    }
+
+    /** Removes placeholders that have expired or been replaced, deleting their records first. */
+    void expire(long now, Map<String, Entry> records) {
+        Map<Group, Set<String>> clients = new HashMap<>();
+        for (Placeholder placeholder : List.copyOf(placeholders.values())) {
+            Entry record = records.get(placeholder.recordKey);
+            if (record != null && sessionExists.test(placeholder.key)) {
+                placeholder.deadline = NOT_STARTED;
+                continue;
+            }
+            placeholder.deadline = Math.min(placeholder.deadline, now + grace);
+            Set<String> joined =
+                    clients.computeIfAbsent(
+                            placeholder.member.group(), PlaceholderMembers::realMembers);
+            boolean nodeIsBack =
+                    records.containsKey(new RegistryKey.OfNode(placeholder.key.node()).text());
+            boolean replaced =
+                    nodeIsBack ? !joined.isEmpty() : joined.contains(placeholder.key.clientId());
+            if (replaced || now >= placeholder.deadline) {
+                expire(placeholder, record);
+            }
+        }
+    }
+
+    private void expire(Placeholder placeholder, @Nullable Entry record) {
+        if (record == null) {
+            remove(placeholder.key);
+        } else if (!placeholder.deleting) {
+            placeholder.deleting = true;
+            // Conditional, because its node may be back and have rewritten it.
+            registry.write(
+                    new Registry.Write(record.key(), null, record.revision(), false), placeholder);
+        }
+    }
+
+    private static Set<String> realMembers(Group group) {
+        Set<String> clients = new HashSet<>();
+        Roster roster = group.roster();
+        for (int i = 0; i < roster.size(); i++) {
+            Recipient session = roster.member(i).recipient();
+            if (!session.isPlaceholder()) {
+                clients.add(session.clientId());
+            }
+        }
+        return clients;
+    }
+
+    /** However a delete is answered, it is repeated until the watch shows the record gone. */
+    private static final class Placeholder implements Registry.Answer {
+        final RegistryKey.OfMember key;
+        final String recordKey;
+        final Member member;
+        long deadline = NOT_STARTED;
+        volatile boolean deleting;
+
+        Placeholder(RegistryKey.OfMember key, Member member) {
+            this.key = key;
+            this.recordKey = key.text();
+            this.member = member;
+        }
+
+        @Override
+        public void written(long revision) {
+            deleting = false;
+        }
+
+        @Override
+        public void conflicted(@Nullable Entry present) {
+            deleting = false;
+        }
+
+        @Override
+        public void failed(String reason) {
+            deleting = false;
+        }
+    }
+
+    /** Never chosen: its window stays closed and nothing can be queued for it. */
+    private record OfflineSession(String node, String clientId, boolean isDurable, Window window)
+            implements Recipient {
+        @Override
+        public int shard() {
+            return -1;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return false;
+        }
+
+        @Override
+        public boolean isPlaceholder() {
+            return true;
+        }
+
+        @Override
+        public boolean isOnline() {
+            return false;
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return false;
+        }
+
+        @Override
+        public boolean fits(Message message, Grant grant) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.rotamq.core.cluster.ownership;
+
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.RemoteDeliveries;
+import io.rotamq.core.cluster.membership.Membership;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.RemoteSession;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.share.Group;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Moves the backlogs of a node that is shutting down to the remaining nodes, so that no message is
+ * left on a disk that may never return. Messages travel in the same frames as those for key queues.
+ * Groups with key queues are moved by {@link KeyQueueOwnership} instead. Owned by the shard that
+ * owns the groups.
+ */
+public final class BacklogHandover {
+    /** A successor that accepts nothing for this long is considered full, and the next is tried. */
+    private static final long STALL_MILLIS = 1_000;
+
+    private final LocalShard shard;
+    private final Membership membership;
+    private final RemoteDeliveries deliveries;
+
+    /** Groups that dispatch nothing until their messages in flight are answered, to keep order. */
+    private final Set<Group> paused = new LinkedHashSet<>();
+
+    private final Map<Group, Progress> progress = new HashMap<>();
+
+    /** The smallest backlog seen for a group, and when it was reached. */
+    private record Progress(long pending, long since) {}
+
+    public BacklogHandover(LocalShard shard, Membership membership, RemoteDeliveries deliveries) {
+        this.shard = shard;
+        this.membership = membership;
+        this.deliveries = deliveries;
+    }
+
+    /** Advances the handover; true when no message is left that another node could take. */
+    public boolean proceed() {
+        List<String> successors = membership.successors();
+        List<Group> waiting = shard.groups().groupsWithBacklog();
+        if (successors.isEmpty()) {
+            return waiting.isEmpty() || membership.isLast();
+        }
+        for (Group group : waiting) {
+            String target = group.keyOwnerNode();
+            if (!group.ordersByKey()
+                    && (target == null || !successors.contains(target) || isStuck(group))
+                    && paused.add(group)) {
+                group.pauseDispatch();
+            }
+        }
+        for (Group group : List.copyOf(paused)) {
+            if (!deliveries.hasInFlight(group)) {
+                paused.remove(group);
+                progress.remove(group);
+                redirect(group, membership.peer(nextSuccessor(group, successors)));
+            }
+        }
+        return waiting.isEmpty();
+    }
+
+    /**
+     * Refused messages are resent repeatedly, so only a new minimum of the backlog counts as
+     * progress. A successor that has not answered yet is slow, not full.
+     */
+    private boolean isStuck(Group group) {
+        Progress latest =
+                progress.merge(
+                        group,
+                        new Progress(group.pending(), shard.now()),
+                        (before, now) -> now.pending() < before.pending() ? now : before);
+        return shard.now() - latest.since() >= STALL_MILLIS && !deliveries.hasInFlight(group);
+    }
+
+    private static String nextSuccessor(Group group, List<String> successors) {
+        String target = group.keyOwnerNode();
+        int position = target == null ? -1 : successors.indexOf(target);
+        return position < 0
+                ? RendezvousHash.owner(group.toString(), successors)
+                : successors.get((position + 1) % successors.size());
+    }
+
+    private void redirect(Group group, Peer successor) {
+        RemoteSession target = RemoteSession.ofKeyQueues(successor, group);
+        target.ownedUntil(Frame.Lane.RETURNED / 2);
+        successor.keyQueues().put(group.toString(), target);
+        group.handOverTo(target.member());
+        shard.resumeDispatch(group);
+    }
+}

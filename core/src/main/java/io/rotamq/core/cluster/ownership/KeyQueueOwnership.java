@@ -1,0 +1,486 @@
+package io.rotamq.core.cluster.ownership;
+
+import io.rotamq.core.cluster.forward.ForwardReceiver;
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.RemoteDeliveries;
+import io.rotamq.core.cluster.membership.LocalNode;
+import io.rotamq.core.cluster.membership.Membership;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.RemoteSession;
+import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.link.Link;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.share.ClusterKeyLocks;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which node owns the key queues of each {@code key_shared} group, and transfers them. The
+ * owner dispatches one message per key at a time, and the other nodes forward their messages to it.
+ * Nodes with the same membership view compute the same owner ({@link RendezvousHash}).
+ *
+ * <p>A new owner queries all other nodes, and dispatches nothing until they have answered. A
+ * queried node sends its messages to the new owner, refuses deliveries from the previous owner,
+ * hands over its own queued messages, and then reports the keys that its members have locked. So no
+ * key is dispatched twice or out of order while nodes join and leave gracefully. If an owner
+ * crashes, the other nodes still report their locks; its queued messages remain on its disk.
+ *
+ * <p>Covers the groups of one shard, and is owned by that shard.
+ */
+public final class KeyQueueOwnership {
+    /** Interval at which an unanswered query is repeated. */
+    private static final long RETRY_MILLIS = 250;
+
+    /** How long a new owner waits for registered nodes that do not answer. */
+    private static final long QUERY_TIMEOUT_MILLIS = 5_000;
+
+    /** Interval at which remote key locks are verified, in case an unlock frame was lost. */
+    private static final long VERIFY_MILLIS = 5_000;
+
+    private static final long VERIFY_SOON_MILLIS = 1_000;
+
+    /** The most key locks reported in one frame. */
+    private static final int LOCKS_PER_FRAME = 500;
+
+    /**
+     * Greater than every arrival number, and constant, so that a second adopter keeps the order.
+     */
+    private static final long ALL_ARRIVALS = 1L << 58;
+
+    private final LocalShard shard;
+    private final LocalNode node;
+    private final Membership membership;
+    private final Predicate<String> isRecovering;
+    private final Link link;
+    private final RemoteDeliveries deliveries;
+    private final KeyQueueReceiver receiver;
+    private final Map<Group, OwnershipState> states = new LinkedHashMap<>();
+
+    /** Unlock frames that the link had no room for. */
+    private final Deque<Frame.Over> unsentUnlocks = new ArrayDeque<>(0);
+
+    private List<String> nodes = List.of();
+    private long rounds;
+
+    /**
+     * @param isRecovering tests whether a group still has recovered messages to load. Its ownership
+     *     is not decided until they are in its backlog.
+     */
+    public KeyQueueOwnership(
+            LocalShard shard,
+            LocalNode node,
+            Membership membership,
+            Link link,
+            Predicate<String> isRecovering,
+            RemoteDeliveries deliveries,
+            ForwardReceiver receiver) {
+        this.shard = shard;
+        this.node = node;
+        this.membership = membership;
+        this.isRecovering = isRecovering;
+        this.link = link;
+        this.deliveries = deliveries;
+        this.receiver = new KeyQueueReceiver(shard, link, receiver);
+    }
+
+    private ClusterKeyLocks locks() {
+        return shard.groups().keyLocks();
+    }
+
+    private boolean isSelf(String name) {
+        return name.equals(membership.self());
+    }
+
+    /** The node that should own a group's key queues; null until the membership is known. */
+    private @Nullable String ownerOf(String group) {
+        if (!membership.hasSnapshot()) {
+            return null;
+        }
+        List<String> candidates = membership.stayingNodes();
+        return candidates.isEmpty() ? membership.self() : RendezvousHash.owner(group, candidates);
+    }
+
+    /** Starts managing a group that needs key queues. It is paused until its owner is known. */
+    public void manage(Group group) {
+        OwnershipState known = states.get(group);
+        if (known == null) {
+            states.put(group, new OwnershipState(group));
+        } else if (known.paused) {
+            shard.groups().resumeDispatch(group); // it was paused twice
+        } else {
+            known.paused = true;
+            known.isOwner = false;
+        }
+        assign(states.get(group));
+    }
+
+    /**
+     * Recomputes the owners after a membership change. With {@code reacquire}, this node had lost
+     * its lease and must acquire its queues again.
+     */
+    public void reassignAll(boolean reacquire) {
+        nodes = membership.stayingNodes();
+        for (OwnershipState state : new ArrayList<>(states.values())) {
+            state.isOwner &= !reacquire;
+            assign(state);
+            state.nextVerification = 0;
+        }
+    }
+
+    private void assign(@Nullable OwnershipState state) {
+        if (state == null) {
+            return;
+        }
+        Group group = state.group;
+        assert group.owner() == shard.index() : "a group's ownership is decided on its own shard";
+        if (group.hasEnded() || !group.ordersByKey()) {
+            forget(state);
+            return;
+        }
+        String owner = ownerOf(group.toString());
+        if (owner == null || isRecovering.test(group.toString())) {
+            return;
+        }
+        if (isSelf(owner)) {
+            becomeOwner(state);
+        } else {
+            follow(state, membership.peer(owner));
+        }
+        assert state.isConsistent() : group;
+    }
+
+    private void forget(OwnershipState state) {
+        states.remove(state.group);
+        detachFromOwner(state);
+        resume(state);
+    }
+
+    /** Stops sending messages to the remote owner. */
+    private void detachFromOwner(OwnershipState state) {
+        RemoteSession remote = state.remoteOwner;
+        if (remote != null) {
+            remote.peer().keyQueues().remove(state.group.toString(), remote);
+            deliveries.redirect(state.group);
+            remote.leave();
+            state.remoteOwner = null;
+        }
+    }
+
+    private void resume(OwnershipState state) {
+        if (state.paused) {
+            state.paused = false;
+            shard.groups().resumeDispatch(state.group);
+        } else {
+            shard.groups().drain(state.group);
+        }
+    }
+
+    // ---- this node is the owner
+
+    private void becomeOwner(OwnershipState state) {
+        if (!state.isOwner) {
+            if (!state.paused) {
+                state.paused = true;
+                state.group.pauseDispatch();
+            }
+            detachFromOwner(state);
+            state.requester = null;
+            state.isOwner = true;
+            state.group.setKeyOwner(null);
+            startQuery(state);
+        } else if (state.awaited.removeIf(
+                peer -> !peer.isLive() && !isAlwaysAwaited(peer, state))) {
+            finishRound(state);
+        }
+    }
+
+    /** A replicated node's queues and keys come back, and newer messages must not pass them. */
+    private static boolean isAlwaysAwaited(Peer peer, OwnershipState state) {
+        return peer.isReplicated() && state.group.isDurable();
+    }
+
+    /** Whether this node was adopted, and its dead process owned the group's queues. */
+    private boolean hasAdoptedQueues(Group group) {
+        if (!membership.isAdopted()) {
+            return false;
+        }
+        List<String> before = new ArrayList<>(membership.stayingNodes());
+        before.add(membership.self());
+        return isSelf(RendezvousHash.owner(group.toString(), before));
+    }
+
+    private void startQuery(OwnershipState state) {
+        state.queryStartedAt = shard.now();
+        state.reportedLocks.clear();
+        state.releasedLocks.clear();
+        state.adopted = Map.of();
+        nextRound(state);
+    }
+
+    private void nextRound(OwnershipState state) {
+        state.round = ++rounds;
+        state.adoptedBefore = state.adopted;
+        state.adopted = new HashMap<>();
+        state.awaited.clear();
+        state.awaited.addAll(state.group.isDurable() ? membership.liveOrLost() : membership.live());
+        state.locksToVerify = locks().remoteLocks(state.group);
+        sendQuery(state);
+        finishRound(state);
+    }
+
+    private void sendQuery(OwnershipState state) {
+        state.querySentAt = shard.now();
+        Frame query = new Frame.LanesWanted(state.group.toString(), state.round);
+        state.awaited.forEach(peer -> link.send(peer.name(), query));
+    }
+
+    /** Handles a peer's report of the keys that its deliveries have locked. */
+    public void locksReported(Peer peer, Group group, Frame.LanesHeld frame) {
+        OwnershipState state = states.get(group);
+        if (state == null || frame.round() != state.round || !state.awaited.contains(peer)) {
+            return;
+        }
+        for (Carried carried : frame.held()) {
+            state.reportedLocks.put(carried.identity(), receiver.message(carried));
+        }
+        if (frame.last()) {
+            state.awaited.remove(peer);
+            state.adopted.put(peer.name(), frame.adopted());
+            finishRound(state);
+        }
+    }
+
+    private void finishRound(OwnershipState state) {
+        if (state.isQuerying() || !state.isOwner) {
+            return;
+        }
+        if (state.paused && !state.adopted.equals(state.adoptedBefore)) {
+            // A migrating session may have been missed by both its old and its new node's report.
+            nextRound(state);
+        } else {
+            applyReports(state);
+        }
+    }
+
+    private void applyReports(OwnershipState state) {
+        assert !state.isQuerying() : "dispatch resumes only after the query has ended";
+        state.reportedLocks.keySet().removeAll(state.releasedLocks);
+        state.reportedLocks.values().forEach(message -> locks().lockRemotely(state.group, message));
+        boolean doubtful = locks().reconcile(state.locksToVerify, state.reportedLocks.keySet());
+        if (state.paused) {
+            doubtful = true;
+            resume(state);
+            receiver.sendCreditUpdates(state);
+        }
+        state.reportedLocks.clear();
+        state.releasedLocks.clear();
+        state.locksToVerify = List.of();
+        state.nextVerification = shard.now() + (doubtful ? VERIFY_SOON_MILLIS : VERIFY_MILLIS);
+    }
+
+    /** Unlocks the key of a delivery that has ended on a peer. */
+    public void unlocked(Group group, long message) {
+        OwnershipState state = states.get(group);
+        if (state != null && state.isOwner) {
+            state.deliveryEnded(message);
+            locks().end(group, message);
+        }
+    }
+
+    /** Accepts or refuses a message that a peer sends for a group's key queues. */
+    public void receive(Peer peer, Group group, Frame.Lane frame) {
+        OwnershipState state = states.get(group);
+        if (!group.ordersByKey() && !peer.isStaying() && !membership.isLeaving()) {
+            receiver.acceptBacklog(peer, group, frame);
+        } else if (state == null || !state.isOwner) {
+            receiver.refuse(peer, frame);
+        } else {
+            receiver.accept(peer, state, frame);
+        }
+    }
+
+    // ---- another node is the owner
+
+    private void follow(OwnershipState state, Peer owner) {
+        RemoteSession before = state.remoteOwner;
+        if (before != null && before.peer().equals(owner)) {
+            return;
+        }
+        detachFromOwner(state);
+        state.requester = null;
+        if (state.isOwner) {
+            state.isOwner = false;
+            state.awaited.clear();
+            state.ownedUntil = state.paused ? state.ownedUntil : shard.nextArrival();
+        }
+        if (hasAdoptedQueues(state.group)) {
+            state.ownedUntil = ALL_ARRIVALS;
+        }
+        RemoteSession remote = RemoteSession.ofKeyQueues(owner, state.group);
+        remote.ownedUntil(state.ownedUntil);
+        owner.keyQueues().put(state.group.toString(), remote);
+        state.remoteOwner = remote;
+        state.group.setKeyOwner(remote.member());
+        resume(state);
+    }
+
+    /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
+    public void queried(Peer peer, @Nullable Group group, Frame.LanesWanted frame) {
+        if (isRecovering.test(frame.group())) {
+            return;
+        }
+        OwnershipState state = group == null ? null : states.get(group);
+        if (state == null) {
+            link.send(
+                    peer.name(),
+                    new Frame.LanesHeld(frame.group(), frame.round(), 0, List.of(), true));
+            return;
+        }
+        assign(state);
+        RemoteSession remote = state.remoteOwner;
+        if (remote != null && remote.peer().equals(peer)) {
+            state.requester = peer;
+            state.requestRound = frame.round();
+            answer(state);
+        }
+    }
+
+    /**
+     * Answers the owner's query once the local queues are handed over and every delivery dispatched
+     * from them is answered. A barrier through all shards comes first, so that their pending work
+     * is included in the report.
+     */
+    private void answer(OwnershipState state) {
+        if (!state.answering && isHandedOver(state)) {
+            state.answering = true;
+            node.afterAllShards(
+                    shard.index(),
+                    () -> {
+                        state.answering = false;
+                        Peer requester = state.requester;
+                        if (requester != null && isHandedOver(state)) {
+                            state.requester = null;
+
+                            reportLocks(requester, state);
+                        }
+                    });
+        }
+    }
+
+    private boolean isHandedOver(OwnershipState state) {
+        return !locks().hasOlder(state.group, state.ownedUntil)
+                && !deliveries.hasKeyQueueMessages(state.group);
+    }
+
+    private void reportLocks(Peer requester, OwnershipState state) {
+        assert !state.isOwner : "a node that answers a new owner has stopped dispatching";
+        List<Carried> held = new ArrayList<>();
+        for (Message message : locks().lockedLocally(state.group)) {
+            held.add(Carried.withoutPayload(message, shard.now()));
+        }
+        String group = state.group.toString();
+        long adopted = locks().adopted(state.group);
+        int from = 0;
+        for (; held.size() - from > LOCKS_PER_FRAME; from += LOCKS_PER_FRAME) {
+            List<Carried> chunk = List.copyOf(held.subList(from, from + LOCKS_PER_FRAME));
+            if (link.send(
+                            requester.name(),
+                            new Frame.LanesHeld(group, state.requestRound, adopted, chunk, false))
+                    != Link.Sent.QUEUED) {
+                return; // the owner repeats its query
+            }
+        }
+        List<Carried> rest = List.copyOf(held.subList(from, held.size()));
+        link.send(
+                requester.name(),
+                new Frame.LanesHeld(group, state.requestRound, adopted, rest, true));
+    }
+
+    /** Tells the remote owner that a local delivery has ended and its key is unlocked. */
+    public void sendUnlock(Group group, long message) {
+        unsentUnlocks.add(new Frame.Over(group.toString(), message));
+        sendUnlocks();
+    }
+
+    private void sendUnlocks() {
+        while (!unsentUnlocks.isEmpty()) {
+            Frame.Over next = unsentUnlocks.element();
+            String owner = ownerOf(next.group());
+            if (owner != null && !isSelf(owner) && link.send(owner, next) == Link.Sent.FULL) {
+                return;
+            }
+            // If the link is down, the owner's next query finds the unlocked key.
+            unsentUnlocks.remove();
+        }
+    }
+
+    // ---- periodic work
+
+    /** Whether no transfer of key queues to another node is in progress. */
+    public boolean isIdle() {
+        return states.values().stream().allMatch(each -> each.requester == null);
+    }
+
+    public void tick(long now) {
+        if (states.isEmpty()) {
+            return;
+        }
+        if (!nodes.equals(membership.stayingNodes())) {
+            reassignAll(false);
+        }
+        sendUnlocks();
+        for (OwnershipState state : new ArrayList<>(states.values())) {
+            tick(state, now);
+        }
+    }
+
+    private void tick(OwnershipState state, long now) {
+        assert state.isConsistent() : state.group;
+        if (state.group.hasEnded() || !state.group.ordersByKey()) {
+            forget(state);
+        } else if (state.requester != null) {
+            answer(state);
+        } else if (state.isQuerying()) {
+            if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS
+                    && state.awaited.stream().noneMatch(peer -> isAlwaysAwaited(peer, state))) {
+                shard.meter().count(Counter.CLUSTER_LANES_UNHEARD);
+                state.awaited.clear();
+                state.locksToVerify = List.of();
+                applyReports(state);
+            } else if (now - state.querySentAt >= RETRY_MILLIS) {
+                sendQuery(state);
+            }
+        } else if (state.isOwner) {
+            receiver.sendCreditUpdates(state);
+            verifyLocks(state, now);
+        }
+    }
+
+    private void verifyLocks(OwnershipState state, long now) {
+        if (now >= state.nextVerification) {
+            state.nextVerification = now + VERIFY_SOON_MILLIS;
+            if (!locks().remoteLocks(state.group).isEmpty()) {
+                startQuery(state);
+            }
+        }
+    }
+
+    /** Handles a peer that has lost its registration. */
+    public void peerLost(Peer peer) {
+        for (OwnershipState state : states.values()) {
+            state.peersWithoutCredit.remove(peer);
+        }
+        reassignAll(false);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Which node owns the key queues of a group, and how queues and backlogs move to another node.
+ * Internal.
+ */
+@NullMarked
+package io.rotamq.core.cluster.ownership;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,107 @@
+package io.rotamq.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.Counter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Groups that keep order by key, when nodes are killed and frames get lost. */
+class ClusterKeyQueueLossTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final int KEYS = 12;
+
+    private final KeyQueueCluster pool = new KeyQueueCluster(1, "n1", "n2", "n3");
+    private final List<String> followers = new ArrayList<>(NODES);
+    private String keeper = "";
+
+    @BeforeEach
+    void allMembersHaveSomethingToDo() {
+        NODES.forEach(node -> pool.member(node, "at-" + node));
+        keeper = pool.keeper();
+        followers.remove(keeper);
+        publishEachKey();
+        assertThat(held("at-n1")).isNotEmpty();
+        assertThat(held("at-n2")).isNotEmpty();
+        assertThat(held("at-n3")).isNotEmpty();
+    }
+
+    private void publishEachKey() {
+        for (int key = 0; key < KEYS; key++) {
+            pool.publish(followers.getFirst(), "key" + key, 1);
+        }
+        pool.settle();
+    }
+
+    private List<String> held(String member) {
+        ClusterClient client = pool.members.get(member);
+        return client == null ? List.of() : client.unacknowledged();
+    }
+
+    /** Members that are left acknowledge one message after the other. */
+    private void everyKeyGoesOn(int last) {
+        pool.finish();
+        assertThat(pool.received)
+                .hasSize(KEYS)
+                .allSatisfy((key, all) -> assertThat(all.getLast()).as(key).isEqualTo(last));
+    }
+
+    @Test
+    void whatSurvivingMembersHaveHoldsItsKeyAfterTheNodeWithTheLanesIsKilled() {
+        List<String> before = new ArrayList<>();
+        followers.forEach(node -> before.addAll(held("at-" + node)));
+        pool.kill(keeper);
+        pool.pass(20_000);
+        assertThat(pool.keeper()).isIn(followers);
+        publishEachKey();
+        List<String> after = new ArrayList<>();
+        followers.forEach(node -> after.addAll(held("at-" + node)));
+        // The keys of the dead node's member are free, and no others.
+        assertThat(after).hasSize(KEYS).containsAll(before);
+        everyKeyGoesOn(2);
+    }
+
+    @Test
+    void keysOfMembersOnANodeThatIsKilledAreFree() {
+        publishEachKey();
+        pool.kill(followers.getLast());
+        pool.pass(20_000);
+        everyKeyGoesOn(2);
+        assertThat(pool.keeper()).isEqualTo(keeper);
+    }
+
+    @Test
+    void aNodeThatIsNotToldOfTheEndOfADeliveryAsksForIt() {
+        publishEachKey();
+        pool.world.links.lose(Frame.Over.class::isInstance);
+        pool.finish();
+        long lost = pool.received.values().stream().filter(all -> all.size() == 2).count();
+        assertThat(lost).as("keys that wait in vain").isPositive();
+        pool.world.links.lose(null);
+        pool.pass(15_000);
+        everyKeyGoesOn(2);
+        assertThat(pool.repeats).isZero();
+    }
+
+    @Test
+    void lanesThatANodeDoesNotSpeakOfOpenAfterAWhileAndThatIsCounted() {
+        pool.world.links.lose(Frame.LanesHeld.class::isInstance);
+        pool.unordered();
+        pool.kill(keeper);
+        pool.pass(20_000);
+        publishEachKey();
+        assertThat(pool.world.total(Counter.CLUSTER_LANES_UNHEARD)).isPositive();
+        everyKeyGoesOn(2);
+    }
+
+    @Test
+    void nothingIsHeldWhenEverythingIsDone() {
+        everyKeyGoesOn(1);
+        pool.world.boxes().forEach(box -> assertThat(box.open()).isZero());
+        publishEachKey();
+        assertThat(pool.received).allSatisfy((key, all) -> assertThat(all).hasSize(3));
+    }
+}
