@@ -158,7 +158,31 @@ class ColdStreamsTest {
         awaitSegments(14);
         assertThat(segmentFiles()).as("nothing of the stream that is not selected").hasSize(14);
         operator.streams("delete eu-orders");
-        eventually(() -> assertThat(archive).isEmptyDirectory());
+        eventually(
+                () ->
+                        assertThat(archive.toFile().list())
+                                .singleElement()
+                                .asString()
+                                .startsWith(".rotamq-marker-"));
+    }
+
+    @Test
+    void anUnmountedMountPointIsReportedAndLosesNothing() throws IOException {
+        startWithTenMessages();
+        Path volume = Files.move(archive, directory.resolve("volume"));
+        Files.createDirectory(archive);
+
+        publish("orders", 10, 20);
+        eventually(
+                () ->
+                        assertThat(admin.ready().text())
+                                .contains("degraded", "lacks this broker's marker"));
+        Files.delete(archive);
+        Files.move(volume, archive);
+
+        awaitSegments(19);
+        assertReceives(consumer(), 0, 20);
+        eventually(() -> assertThat(admin.metric("rotamq_cold_healthy")).isOne());
     }
 
     @Test

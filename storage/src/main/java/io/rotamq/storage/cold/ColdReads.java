@@ -94,8 +94,12 @@ final class ColdReads implements AutoCloseable {
             skipIfExpired(log, segment);
             if (segment.end() > log.start()) {
                 throw new IOException(
-                        "the object %s with offsets %d to %d is missing"
-                                .formatted(segment.key(), segment.first(), segment.end() - 1),
+                        "the object %s with offsets %d to %d is missing from %s"
+                                .formatted(
+                                        segment.key(),
+                                        segment.first(),
+                                        segment.end() - 1,
+                                        objects.location()),
                         e);
             }
             return List.of();

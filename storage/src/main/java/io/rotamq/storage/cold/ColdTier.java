@@ -5,8 +5,12 @@ import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ColdTier implements Logs, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** How soon an idle tier notices an outage. Each check costs one request per store. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
     /** Unique, since the nodes of a cluster share the object store. */
     private final String probeKey = ".rotamq-probe-" + UUID.randomUUID();
@@ -36,6 +43,11 @@ public final class ColdTier implements Logs, AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("cold-maintenance").daemon().unstarted(this::run);
     private boolean probed;
+
+    /** The stores whose markers the latest check found. */
+    private Set<TieredStore> checked = Set.of();
+
+    private Instant nextCheck = Instant.MIN;
 
     /** A part of a maintenance pass; returns whether more work may be due. */
     private interface Step {
@@ -126,16 +138,94 @@ public final class ColdTier implements Logs, AutoCloseable {
     /** One pass; returns whether more work may be due. */
     boolean maintain() {
         stores.keySet().forEach(TieredStore::forgetDeletedLogs);
+        List<TieredStore> attached = List.copyOf(stores.keySet());
+        status.working();
         // Independent steps: a full bucket refuses uploads until deletions make room.
-        boolean moreUploads = attempt(TierOperation.UPLOAD, this::offload);
-        boolean moreDeletions = attempt(TierOperation.DELETE, this::deleteUnused);
+        boolean moreUploads =
+                check(attached) && attempt(TierOperation.UPLOAD, attached, this::offload);
+        boolean moreDeletions = attempt(TierOperation.DELETE, attached, this::deleteUnused);
+        status.idle();
         return moreUploads || moreDeletions;
     }
 
-    private boolean attempt(TierOperation operation, Step step) {
+    /** Returns whether the object store is the expected one and works; reports it otherwise. */
+    private boolean check(List<TieredStore> attached) {
+        if (checked.containsAll(attached) && clock.instant().isBefore(nextCheck)) {
+            return true;
+        }
+        checked = Set.of();
+        try {
+            createMarkers(unmarked(attached));
+            probe();
+        } catch (IOException | RuntimeException e) { // the maintenance thread must survive
+            report(TierOperation.UPLOAD, e);
+            return false;
+        }
+        checked = Set.copyOf(attached);
+        nextCheck = clock.instant().plus(CHECK_INTERVAL);
+        return true;
+    }
+
+    /**
+     * The stores that need a new marker.
+     *
+     * @throws IOException if any store shows that this is not the object store it has used
+     */
+    private static List<TieredStore> unmarked(List<TieredStore> attached) throws IOException {
+        List<TieredStore> unmarked = new ArrayList<>();
+        for (TieredStore store : attached) {
+            TierMarker marker = store.marker();
+            if (marker.isPresent()) {
+                continue;
+            }
+            boolean plausible =
+                    marker.hasSegments()
+                            ? marker.findsSegment()
+                            : !marker.isExpected() || anyFindsSegment(attached);
+            if (!plausible && !marker.isOverridden()) {
+                throw marker.missing();
+            }
+            unmarked.add(store);
+        }
+        return unmarked;
+    }
+
+    private static boolean anyFindsSegment(List<TieredStore> attached) throws IOException {
+        for (TieredStore store : attached) {
+            if (store.marker().findsSegment()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void createMarkers(List<TieredStore> unmarked) throws IOException {
+        for (TieredStore store : unmarked) {
+            try {
+                store.marker().create();
+            } catch (IOException e) {
+                if (!hasEnded(store)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Reports wrong settings at once, and never trims what could be written but not read. */
+    private void probe() throws IOException {
+        if (!probed) {
+            objects.put(probeKey, new byte[1]);
+            objects.get(probeKey, 0, 1);
+            objects.delete(probeKey);
+            probed = true;
+        }
+    }
+
+    private boolean attempt(TierOperation operation, List<TieredStore> attached, Step step) {
         boolean more = false;
         Exception failure = null;
-        for (TieredStore store : stores.keySet()) {
+        for (TieredStore store : attached) {
+            status.working();
             try {
                 more |= step.run(store);
             } catch (IOException | RuntimeException e) { // the maintenance thread must survive
@@ -144,10 +234,17 @@ public final class ColdTier implements Logs, AutoCloseable {
         }
         if (failure == null) {
             status.succeeded(operation);
-        } else if (closed.getCount() > 0) {
-            status.failed(operation, failure);
+        } else {
+            checked = Set.of();
+            report(operation, failure);
         }
         return more && failure == null;
+    }
+
+    private void report(TierOperation operation, Exception failure) {
+        if (closed.getCount() > 0) {
+            status.failed(operation, failure);
+        }
     }
 
     /** The end of a leader's term is no failure of the tier. */
@@ -157,13 +254,6 @@ public final class ColdTier implements Logs, AutoCloseable {
     }
 
     private boolean offload(TieredStore store) throws IOException {
-        if (!probed) {
-            // Reports wrong settings now, and never trims what could be written but not read.
-            objects.put(probeKey, new byte[1]);
-            objects.get(probeKey, 0, 1);
-            objects.delete(probeKey);
-            probed = true;
-        }
         return store.offload(clock.millis());
     }
 

@@ -52,6 +52,11 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
+    @Override
+    public String location() {
+        return "the directory " + root;
+    }
+
     /** A symbolic link never counts as empty: deleting it would hide the files behind it. */
     private static boolean isEmpty(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
@@ -64,7 +69,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private Path resolve(String key) throws IOException {
         if (!Files.isDirectory(root)) {
-            throw new IOException("the directory " + root + " does not exist");
+            throw new IOException(location() + " does not exist");
         }
         Path file = root.resolve(key).normalize();
         if (!parent(file).startsWith(root)) {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ final class Manifest {
     private static final String SEGMENTS = "cold/segments/";
     private static final String DELETIONS = "cold/deletions/";
 
+    private static final String MARKER = "cold/marker";
+    private static final int SAMPLED_LOGS = 8;
+
     private final Store store;
     private final InstantSource clock;
 
@@ -36,6 +40,7 @@ final class Manifest {
 
     private final NavigableMap<Long, Deletion> deletions = new ConcurrentSkipListMap<>();
     private long sequence;
+    private volatile TierMarker.@Nullable Entry marker;
 
     Manifest(Store store, InstantSource clock) {
         this.store = store;
@@ -47,6 +52,8 @@ final class Manifest {
                         add(Segment.decode(value));
                     } else if (new String(key, UTF_8).startsWith(DELETIONS)) {
                         enqueue(Deletion.decode(value));
+                    } else if (new String(key, UTF_8).equals(MARKER)) {
+                        marker = TierMarker.Entry.decode(value);
                     }
                 });
         sequence = deletions.isEmpty() ? 0 : deletions.lastKey();
@@ -71,6 +78,30 @@ final class Manifest {
         return segmentsOf(log).values().stream()
                 .map(ColdUsage::of)
                 .reduce(ColdUsage.NONE, ColdUsage::plus);
+    }
+
+    /** The oldest and the newest segment of a few logs; empty only if there are no segments. */
+    List<Segment> sample() {
+        return segments.values().stream()
+                .filter(log -> !log.isEmpty())
+                .limit(SAMPLED_LOGS)
+                .flatMap(log -> Stream.of(log.firstEntry(), log.lastEntry()))
+                .filter(Objects::nonNull)
+                .map(Map.Entry::getValue)
+                .distinct()
+                .toList();
+    }
+
+    /** Null until the store has first reached its object store. */
+    TierMarker.@Nullable Entry marker() {
+        return marker;
+    }
+
+    void saveMarker(TierMarker.Entry entry) throws IOException {
+        Batch batch = new Batch();
+        batch.put(Store.Kind.META, MARKER.getBytes(UTF_8), entry.encode());
+        write(batch);
+        marker = entry;
     }
 
     /** A live view, oldest first. */

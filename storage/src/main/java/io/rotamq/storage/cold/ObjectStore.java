@@ -17,6 +17,11 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object if it exists. */
     void delete(String key) throws IOException;
 
+    /** Internal. Names the directory or bucket, for messages and to notice changed settings. */
+    default String location() {
+        return "the object store";
+    }
+
     @Override
     default void close() {}
 }

@@ -18,6 +18,7 @@ final class Offloader {
     private final Store store;
     private final Manifest manifest;
     private final ObjectStore objects;
+    private final TierMarker marker;
     private final TierPolicy policy;
     private final RecordFormat format;
     private final TierStatus status;
@@ -37,6 +38,7 @@ final class Offloader {
         this.store = store;
         this.manifest = manifest;
         this.objects = objects;
+        this.marker = new TierMarker(objects, manifest);
         this.policy = policy;
         this.format = format;
         this.status = status;
@@ -65,7 +67,10 @@ final class Offloader {
     private void finish(Upload upload) throws IOException {
         Segment segment = upload.sealed().segment();
         if (segment.end() > upload.log().start()) {
+            marker.require();
             objects.put(segment.key(), upload.sealed().content());
+            // Again, since the volume may have been unmounted just before the upload.
+            marker.require();
             status.transferred(TierOperation.UPLOAD, segment.bytes());
         }
         manifest.commitUpload(segment, upload.rollback(), upload.log()::start);

@@ -24,12 +24,15 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** Objects in an S3-compatible bucket. Creating it makes no request. */
 public final class S3ObjectStore implements ObjectStore {
     /** An upload gets extra time for its size, at this many bytes per second. */
     private static final int MIN_UPLOAD_RATE = 64 << 10;
+
+    private static final int RANGE_NOT_SATISFIABLE = 416;
 
     private final S3Client client;
     private final Bucket bucket;
@@ -130,6 +133,11 @@ public final class S3ObjectStore implements ObjectStore {
             return client.getObjectAsBytes(request).asByteArrayUnsafe();
         } catch (NoSuchKeyException _) {
             throw new NoSuchFileException(key);
+        } catch (S3Exception e) {
+            if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
+                return new byte[0]; // the object ends before the range
+            }
+            throw failure(e);
         } catch (SdkException | UncheckedIOException e) {
             throw failure(e);
         }
@@ -145,6 +153,15 @@ public final class S3ObjectStore implements ObjectStore {
         } catch (SdkException | UncheckedIOException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    public String location() {
+        return "the bucket "
+                + bucket.name()
+                + "/"
+                + bucket.prefix()
+                + (bucket.endpoint() == null ? "" : " at " + bucket.endpoint());
     }
 
     private IOException failure(RuntimeException cause) {

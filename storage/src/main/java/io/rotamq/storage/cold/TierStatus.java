@@ -19,11 +19,15 @@ public final class TierStatus {
     /** One good read says nothing about other objects, so a read problem ends by not recurring. */
     private static final Duration READ_PROBLEM_LIFETIME = Duration.ofSeconds(30);
 
+    /** A call to a hung network file system neither returns nor fails. */
+    static final Duration MAX_SILENCE = Duration.ofMinutes(2);
+
     private final Map<TierOperation, Long> bytes = new EnumMap<>(TierOperation.class);
     private final Map<TierOperation, Long> failures = new EnumMap<>(TierOperation.class);
     private final Map<TierOperation, String> problems = new EnumMap<>(TierOperation.class);
     private final InstantSource clock;
     private Instant readProblemEnds = Instant.MIN;
+    private Instant stalledAt = Instant.MAX;
 
     TierStatus(InstantSource clock) {
         this.clock = clock;
@@ -41,10 +45,28 @@ public final class TierStatus {
     /** What is wrong now; empty if nothing is. */
     public synchronized String problem() {
         expireReadProblem();
+        if (clock.instant().isAfter(stalledAt)) {
+            stalledAt = Instant.MAX;
+            failed(
+                    TierOperation.UPLOAD,
+                    new IOException("no progress for more than " + MAX_SILENCE.toSeconds() + " s"));
+        }
         return String.join("; ", problems.values());
     }
 
+    /** The maintenance thread begins a step. */
+    synchronized void working() {
+        stalledAt = clock.instant().plus(MAX_SILENCE);
+    }
+
+    synchronized void idle() {
+        stalledAt = Instant.MAX;
+    }
+
     synchronized void transferred(TierOperation operation, long count) {
+        if (operation == TierOperation.UPLOAD) {
+            working();
+        }
         bytes.merge(operation, count, Long::sum);
     }
 

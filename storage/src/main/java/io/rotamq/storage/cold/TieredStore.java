@@ -20,6 +20,7 @@ public final class TieredStore implements Logs {
     private final Manifest manifest;
     private final Offloader offloader;
     private final ObjectStore objects;
+    private final TierMarker marker;
     private final ColdReads reads;
 
     TieredStore(
@@ -32,6 +33,7 @@ public final class TieredStore implements Logs {
         this.manifest = manifest;
         this.offloader = offloader;
         this.objects = objects;
+        this.marker = new TierMarker(objects, manifest);
         this.reads = reads;
     }
 
@@ -50,6 +52,10 @@ public final class TieredStore implements Logs {
 
     void addUsage(Map<String, ColdUsage> usage) {
         logs.keySet().forEach(name -> usage.put(name, manifest.usage(name)));
+    }
+
+    TierMarker marker() {
+        return marker;
     }
 
     int pendingDeletions() {
@@ -77,7 +83,8 @@ public final class TieredStore implements Logs {
                         .limit(DELETIONS_PER_PASS)
                         .toList();
         for (Deletion deletion : due) {
-            // The marker comes second, because a full bucket has no room for it before.
+            marker.require();
+            // The trim marker comes second, because a full bucket has no room for it before.
             objects.delete(deletion.key());
             if (deletion.trimmedTo() > 0) {
                 TrimMarker.advance(objects, deletion.log(), deletion.trimmedTo());

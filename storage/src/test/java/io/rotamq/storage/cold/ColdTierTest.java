@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,8 @@ class ColdTierTest {
         for (int from = 0; from <= 100; from++) {
             fixture.assertReads(from, from);
         }
-        long bytes = objects.contents.values().stream().mapToLong(content -> content.length).sum();
+        long bytes =
+                objects.data().stream().mapToLong(key -> objects.contents.get(key).length).sum();
         assertThat(ColdUsage.byLog(visitor -> fixture.store.forEach(Store.Kind.META, visitor)))
                 .isEqualTo(fixture.tier.usage())
                 .containsEntry(TierFixture.LOG, new ColdUsage(7, 70, bytes));
@@ -67,7 +69,7 @@ class ColdTierTest {
     void offloadsOldRecordsButKeepsTheLastOneLocal() throws IOException {
         start(TierFixture.SMALL, 5);
         fixture.maintain();
-        assertThat(objects.contents).isEmpty();
+        assertThat(objects.data()).isEmpty();
 
         fixture.now = Instant.EPOCH.plus(TierFixture.LOCAL_AGE);
         fixture.maintain();
@@ -114,6 +116,22 @@ class ColdTierTest {
     }
 
     @Test
+    void reportsAnUploadThatHangsUntilItEnds() throws IOException {
+        start(TierFixture.SMALL, 35);
+        List<String> problems = new ArrayList<>();
+        objects.afterUpload =
+                () -> {
+                    fixture.now = fixture.now.plus(TierStatus.MAX_SILENCE).plusSeconds(1);
+                    problems.add(fixture.tier.status().problem());
+                };
+        fixture.maintain();
+
+        assertThat(problems)
+                .containsExactly("the cold tier cannot upload: no progress for more than 120 s");
+        assertThat(fixture.tier.status().problem()).isEmpty();
+    }
+
+    @Test
     void deletesALogDuringAnOutageAndItsObjectsAfterARestart() throws IOException {
         startOffloaded();
         objects.down = () -> true;
@@ -122,7 +140,7 @@ class ColdTierTest {
         objects.down = () -> false;
         fixture.maintain();
 
-        assertThat(objects.contents).isEmpty();
+        assertThat(objects.data()).isEmpty();
         assertThat(fixture.tier.pendingDeletions()).isZero();
     }
 
@@ -133,7 +151,7 @@ class ColdTierTest {
                 () -> Blocking.call(answer -> fixture.log.delete(fixture.epoch, answer));
         fixture.maintain();
 
-        assertThat(objects.contents).isEmpty();
+        assertThat(objects.data()).isEmpty();
         assertThat(fixture.tier.usage()).isEmpty();
     }
 

@@ -24,6 +24,13 @@ final class MemoryObjectStore implements ObjectStore {
         return contents.keySet().stream().filter(key -> key.endsWith(".segment")).toList();
     }
 
+    /** The keys of all objects but markers. */
+    List<String> data() {
+        return contents.keySet().stream()
+                .filter(key -> !key.startsWith(TierMarker.PREFIX))
+                .toList();
+    }
+
     @Override
     public void put(String key, byte[] content) throws IOException {
         checkReachable();

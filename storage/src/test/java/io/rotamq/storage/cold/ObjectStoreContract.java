@@ -26,6 +26,14 @@ abstract class ObjectStoreContract {
     }
 
     @Test
+    void readsAnEmptyObject() throws IOException {
+        try (ObjectStore objects = open()) {
+            objects.put("empty", new byte[0]);
+            assertThat(objects.get("empty", 0, 1)).isEmpty();
+        }
+    }
+
+    @Test
     void deletesOnlyTheNamedObjectAndAcceptsARepeat() throws IOException {
         try (ObjectStore objects = open()) {
             objects.put("d/one", new byte[] {1});

@@ -59,7 +59,8 @@ final class TierFixture implements AutoCloseable {
         store = RocksDbStore.open(StorageSettings.of(at, Sync.OS).withReserve(reserve));
         tier = new ColdTier(store, store::log, objects, policy, FORMAT, () -> now);
         log = tier.open(LOG);
-        end = Blocking.call(answer -> log.takeover(++epoch, answer));
+        epoch = Blocking.takeover(log);
+        end = Blocking.read(log, Long.MAX_VALUE, 1).end();
     }
 
     void restart() throws IOException {
