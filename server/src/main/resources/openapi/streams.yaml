@@ -81,7 +81,7 @@ paths:
       summary: Read stored messages
       parameters:
         - {name: partition, in: query, schema: {type: integer}}
-        - {name: from, in: query, schema: {type: string}}
+        - {name: from, in: query, description: "earliest, latest, an offset, an age such as 1h, or a time (UTC if it has no zone)", schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer}}
       responses:
         "200":
@@ -92,6 +92,7 @@ paths:
                 type: object
                 required: [messages]
                 properties:
+                  from: {type: string, description: The position that was used; a time is in UTC.}
                   messages: {type: array, items: {$ref: "#/components/schemas/StreamMessage"}}
   /api/v1/streams/{stream}/subscriptions:
     get:
@@ -208,7 +209,7 @@ paths:
               type: object
               required: [to]
               properties:
-                to: {type: string}
+                to: {type: string, description: "earliest, latest, an offset, an age such as 1h, or a past time (UTC if it has no zone)"}
                 partition: {type: integer}
       responses:
         "200":
@@ -322,6 +323,7 @@ components:
         oldest-unacknowledged-seconds: {type: number}
         blocked-keys: {type: integer}
         counts: {$ref: "#/components/schemas/Counts"}
+        to: {type: string, description: Only in the answer to a seek. The position that was used; a time is in UTC.}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
     PartitionCursor:
       type: object

@@ -21,7 +21,7 @@ export function streamBrowser(stream) {
     max: stream.partitions - 1,
     value: first,
   });
-  const from = input("from", { placeholder: "earliest, an offset or a time" });
+  const from = input("from", { placeholder: "earliest, an offset, 1h or a UTC time" });
   const results = h("div");
   let nextOffset = "";
 

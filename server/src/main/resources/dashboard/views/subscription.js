@@ -141,7 +141,7 @@ function seekButton(post) {
       field(
         "Position",
         input("to", { required: true }),
-        "earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z",
+        "earliest, latest, an offset, an age such as 1h, or a time such as 2026-01-31 08:00 (UTC)",
       ),
       field("Partition", input("partition", { type: "number", min: 0, placeholder: "All" })),
     ],

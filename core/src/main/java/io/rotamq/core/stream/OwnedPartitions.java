@@ -295,7 +295,7 @@ public final class OwnedPartitions {
         long now = loop.now();
         loop.schedule(now + TICK_MILLIS, this::tick);
         subscriptions.values().forEach(DurableSubscription::tick);
-        if (now >= nextRetention) {
+        if (now >= nextRetention || retention.isPassDue()) {
             nextRetention = now + RETENTION_MILLIS;
             retention.enforce(definition.retention(), loop.clock().wallMillis());
             subscriptions.values().forEach(DurableSubscription::refreshAges);

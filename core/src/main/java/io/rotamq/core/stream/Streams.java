@@ -116,7 +116,8 @@ public final class Streams {
         if (backend == null) {
             throw StreamException.conflict(disabled);
         }
-        backend().change(change, then);
+        long now = wallMillis();
+        backend().change(current -> change.apply(current).withStartsAt(now, current), then);
     }
 
     /** Moves a subscription in one partition, or in all; the result is its position in each. */
@@ -128,7 +129,13 @@ public final class Streams {
             Callback<List<Long>> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
-        backend().seek(stream, subscription(name, group), stream.select(partition), position, then);
+        backend()
+                .seek(
+                        stream,
+                        subscription(name, group),
+                        stream.select(partition),
+                        Position.forCursor(position, wallMillis()),
+                        then);
     }
 
     /**
@@ -138,7 +145,13 @@ public final class Streams {
             String name, int partition, Position from, int max, Callback<List<StreamRecord>> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
-        backend().read(stream, stream.select(partition).getFirst(), from, max, then);
+        backend()
+                .read(
+                        stream,
+                        stream.select(partition).getFirst(),
+                        Position.absolute(from, wallMillis()),
+                        max,
+                        then);
     }
 
     /** Sends dead letters back to their subscription, examining up to {@code limit} of them. */
@@ -229,6 +242,10 @@ public final class Streams {
             throws StreamException {
         return catalog.get(name)
                 .subscription(String.valueOf(group.shareName()), group.filter().toString());
+    }
+
+    private long wallMillis() {
+        return host.loop(0).clock().wallMillis();
     }
 
     StreamBackend backend() {

@@ -81,7 +81,14 @@ class StreamLifecycleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"earliest, 0", "latest, 200", "42, 42", "2023-11-14T22:13:20.500Z, 100"})
+    @CsvSource({
+        "earliest, 0",
+        "latest, 200",
+        "42, 42",
+        "2023-11-14T22:13:20.500Z, 100",
+        "2023-11-14, 0",
+        "500ms, 100"
+    })
     void startsAndSeeksAtAPosition(String position, int first) {
         world.declare(StreamWorld.stream(1, Retention.FOREVER));
         world.publish(100, "k");
@@ -99,6 +106,28 @@ class StreamLifecycleTest {
                 .extracting(Seen::offset)
                 .startsWith(first)
                 .hasSize(201 - first);
+    }
+
+    @Test
+    void storesAnAgeAsTheTimeItMeantWhenTheSubscriptionWasCreated() {
+        SubscriptionDefinition declared =
+                new SubscriptionDefinition(
+                        0,
+                        "billing",
+                        StreamWorld.filter("orders/#"),
+                        SubscriptionType.SHARED,
+                        Position.parse("1h").orElseThrow(),
+                        DeliveryPolicy.DEFAULTS,
+                        false);
+        Streams.Change applyFile =
+                catalog -> catalog.merge(StreamWorld.stream(1, Retention.FOREVER, declared));
+        Position start = new Position.Time(world.wall() - 3_600_000);
+        world.change(applyFile);
+        world.pass(1_000);
+        world.crash();
+        world.change(applyFile);
+
+        assertThat(world.status().definition().start()).isEqualTo(start);
     }
 
     @Test
@@ -190,6 +219,7 @@ class StreamLifecycleTest {
         "billing/orders/#, 0, a, b, QoS 1",
         "new/orders/#, 1, subscription-type, fast, subscription-type must be",
         "new/orders/#, 1, start, soon, start must be",
+        "new/orders/#, 1, start, 2023-11-15, is in the future",
         "new/orders/#, 1, start, 7, out of range",
         "new/other, 1, subscription-type, shared, no stream"
     })

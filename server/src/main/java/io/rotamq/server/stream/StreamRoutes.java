@@ -137,26 +137,31 @@ public final class StreamRoutes implements ApiModule {
         Map<String, String> query = request.query();
         allowOnly(query, "partition", "from", "limit");
         int partition = partition(query).orElse(0);
+        Position from = position("from", query.getOrDefault("from", "earliest"));
         List<StreamRecord> records =
                 streams.read(
                         name(request),
                         partition,
-                        position("from", query.getOrDefault("from", "earliest")),
+                        from,
                         number(query, "limit", 1, MAX_LIMIT).orElse(DEFAULT_READ));
         return Map.of(
-                "messages", records.stream().map(each -> StreamViews.of(partition, each)).toList());
+                "from",
+                from.toString(),
+                "messages",
+                records.stream().map(each -> StreamViews.of(partition, each)).toList());
     }
 
     private Map<String, ?> seek(ApiRequest request)
             throws StreamException, ApiException, IOException {
         Map<String, String> body = request.flatBody();
         allowOnly(body, "to", "partition");
-        return StreamViews.of(
-                streams.seek(
-                        name(request),
-                        group(request),
-                        partition(body).orElse(null),
-                        position("to", body.getOrDefault("to", ""))));
+        SubscriptionFilter group = group(request);
+        Position to = position("to", body.getOrDefault("to", ""));
+        Map<String, Object> view =
+                StreamViews.of(
+                        streams.seek(name(request), group, partition(body).orElse(null), to));
+        view.put("to", to.toString());
+        return view;
     }
 
     private Map<String, ?> redrive(ApiRequest request)
@@ -201,8 +206,10 @@ public final class StreamRoutes implements ApiModule {
         }
     }
 
+    /** An age becomes a time here, so that the answer can name it. */
     private static Position position(String key, String text) throws StreamException {
         return Position.parse(text)
+                .map(each -> Position.absolute(each, System.currentTimeMillis()))
                 .orElseThrow(
                         () ->
                                 StreamException.invalid(

@@ -107,6 +107,27 @@ class StreamsCommandTest {
     }
 
     @Test
+    void takesEverydayTimesAndNamesTheZone() throws Exception {
+        operator.streams("create timed --topic timed");
+        broker.v5().publish("timed", "recent", 1);
+
+        assertThat(operator.attempt("subscribe timed g --start 2020-02-03").text())
+                .contains("2020-02-03 is 2020-02-03T00:00:00Z (UTC)", "lag 1");
+        assertThat(operator.streams("read timed --from 1h")).contains("recent");
+        assertThat(operator.streams("seek timed g 2020-02-03T09:02+0100")).contains("lag 1");
+        assertThat(
+                        operator.http(
+                                        "POST",
+                                        "/timed/subscriptions/g/seek",
+                                        "{'to': '2020-02-03 09:02'}")
+                                .text())
+                .contains("\"to\":\"2020-02-03T09:02:00Z\"");
+        assertThat(operator.attempt("seek timed g 2999-01-01").text()).contains("in the future");
+        assertThat(operator.attempt("subscribe timed later --start 2999-01-01").text())
+                .contains("2999-01-01T00:00:00Z is in the future");
+    }
+
+    @Test
     void readsUpdatesAndDeletes() throws Exception {
         operator.streams(
                 "create notes --topic notes/a,b --topic memo --max-age 7d --client-subscriptions");

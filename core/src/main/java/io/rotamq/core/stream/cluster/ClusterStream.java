@@ -5,7 +5,7 @@ import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
@@ -189,7 +189,14 @@ final class ClusterStream {
                 peers.claimed(from, claims);
                 peersChanged();
             }
-            case Sizes sizes -> sizes.partitions().forEach(owned.retention()::reported);
+            case Sizes sizes ->
+                    sizes.partitions()
+                            .forEach(
+                                    each ->
+                                            owned.retention()
+                                                    .reported(
+                                                            each.partition(),
+                                                            sizes.rangesOf(each)));
             case Purged report -> purged.addAll(report.partitions());
             case Request request ->
                     handler.handle(new Decoder(request.body()), requests.replyTo(from, request));
@@ -210,21 +217,21 @@ final class ClusterStream {
         forwarders.forEach(each -> each.tick(now));
         capture.checkWriters();
         subscriptions.values().forEach(each -> each.tick(now));
-        if (now >= nextReport && !closed) {
+        if ((now >= nextReport || owned.retention().isReportDue()) && !closed) {
             nextReport = now + REPORT_MILLIS;
             report();
         }
     }
 
     private void report() {
-        Retention retention = definition.retention();
+        List<RecordRange> ranges = owned.retention().report();
         if (deleted) {
             peers.broadcast(new Purged(leaders.purged()));
             if (purged.size() == definition.partitions()) {
                 node.purged().accept(definition.id());
             }
-        } else if (retention.maxBytes() > 0 || retention.maxMessages() > 0) {
-            Sizes sizes = new Sizes(owned.sizes());
+        } else if (definition.retention().limitsSize()) {
+            Sizes sizes = new Sizes(owned.sizes(), ranges);
             if (!sizes.partitions().isEmpty()) {
                 peers.leaders().forEach(leader -> peers.send(leader, sizes));
             }

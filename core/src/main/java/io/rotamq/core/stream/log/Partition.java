@@ -141,6 +141,11 @@ public final class Partition implements PartitionWriter {
         return endPosition;
     }
 
+    /** No record has a later time. */
+    long lastTime() {
+        return lastTime;
+    }
+
     @Override
     public void append(byte[] record, @Nullable AppendListener then) {
         if (batch.isEmpty()) {
@@ -306,6 +311,8 @@ public final class Partition implements PartitionWriter {
             case Position.Earliest() -> then.done(start);
             case Position.Latest() -> then.done(end);
             case Position.Offset(long offset) -> then.done(Math.clamp(offset, start, end));
+            case Position.Ago ago ->
+                    resolve(Position.absolute(ago, loop.clock().wallMillis()), then);
             case Position.Time(long millis) -> search(record -> record.time() >= millis, then);
         }
     }

@@ -1,25 +1,40 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.stream.log.RemovalPlan.Removal;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.StreamStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
- * Trims the partitions of one stream. Limits on bytes and messages are met by shortening the
- * largest partitions, so a skewed stream still uses its whole allowance. Owned by the stream's
- * shard.
+ * Trims this node's partitions of one stream. A pass first removes what each partition must lose by
+ * itself, and then meets the limits of the whole stream by a {@link RemovalPlan}. Owned by the
+ * stream's shard.
  */
 public final class RetentionEnforcer {
-    private final Map<Integer, Head> heads = new TreeMap<>();
-    private final Map<Integer, StreamStatus.PartitionStatus> remote = new TreeMap<>();
+    /** Bounds the rounds of reads in one pass; the next pass continues with what they found. */
+    private static final int MAX_ROUNDS = 64;
+
+    private final Map<Integer, TimeIndex> local = new TreeMap<>();
+    private final Map<Integer, List<RecordRange>> remote = new TreeMap<>();
+
+    /** The partitions with a read or a trim under way. */
+    private final Set<TimeIndex> busy = new HashSet<>();
+
     private final Readers readers;
+    private boolean awaitsReport;
+    private boolean passDue;
+    private boolean reportDue;
 
     /** The subscriptions of the stream. */
     public interface Readers {
@@ -32,160 +47,244 @@ public final class RetentionEnforcer {
         void failed(StreamException problem);
     }
 
-    /**
-     * What is known of the first record of a partition, so that a pass with nothing to do reads
-     * nothing.
-     */
-    private static final class Head {
-        final Partition partition;
-        long offset = -1;
-        long time;
-        long position;
-        boolean busy;
-
-        Head(Partition partition) {
-            this.partition = partition;
-        }
-
-        long messages() {
-            return partition.end() - partition.start();
-        }
-
-        boolean isCurrent() {
-            return offset == partition.start();
-        }
-
-        long bytes() {
-            return messages() == 0 || (offset < 0 && partition.start() > 0)
-                    ? 0
-                    : partition.endPosition() - position;
-        }
-    }
-
     public RetentionEnforcer(Readers readers) {
         this.readers = readers;
     }
 
     public void add(Partition partition) {
-        heads.put(partition.index(), new Head(partition));
+        local.put(partition.index(), new TimeIndex(partition));
         remote.remove(partition.index());
     }
 
     public void remove(Partition partition) {
-        heads.remove(partition.index());
+        local.remove(partition.index());
     }
 
     /**
      * Counts a partition of another node towards the limits. One that is unknown counts as empty.
      */
-    public void reported(StreamStatus.PartitionStatus size) {
-        if (!heads.containsKey(size.partition())) {
-            remote.put(size.partition(), size);
+    public void reported(int partition, List<RecordRange> ranges) {
+        if (!local.containsKey(partition)) {
+            remote.put(partition, ranges);
+            passDue |= awaitsReport;
         }
+    }
+
+    /** Whether the report has come that the latest pass needed to go on. */
+    public boolean isPassDue() {
+        return passDue;
+    }
+
+    /**
+     * Whether ranges were split since the latest {@link #report}; other nodes may wait for that.
+     */
+    public boolean isReportDue() {
+        return reportDue;
+    }
+
+    /** This node's ranges, for the leaders of the other partitions. */
+    public List<RecordRange> report() {
+        reportDue = false;
+        return localRanges();
     }
 
     /** Retained bytes, as of the latest pass. */
     public long bytes(Partition partition) {
-        return Objects.requireNonNull(heads.get(partition.index())).bytes();
+        return Objects.requireNonNull(local.get(partition.index())).bytes();
     }
 
-    /** Starts a pass over each partition that has finished its previous one. */
+    /** Starts a pass over the partitions that have finished their previous one. */
     public void enforce(Retention retention, long wallMillis) {
-        long maxMessages =
-                cap(retention.maxMessages(), Head::messages, each -> each.end() - each.start());
-        // A size that is out of date is too large and would take allowance from the others.
-        long maxBytes =
-                cap(
-                        retention.maxBytes(),
-                        head -> head.isCurrent() ? head.bytes() : 0,
-                        StreamStatus.PartitionStatus::bytes);
-        long minTime = retention.maxAge() == 0 ? Long.MIN_VALUE : wallMillis - retention.maxAge();
-        for (Head head : heads.values()) {
-            if (head.busy || head.messages() == 0) {
-                continue;
-            }
-            Partition partition = head.partition;
+        passDue = false;
+        awaitsReport = false;
+        if (!retention.limitsSize()) {
+            remote.clear();
+        }
+        Pass pass = new Pass(retention, wallMillis);
+        pass.forEach(
+                local.values().stream().filter(index -> index.messages() > 0).toList(),
+                pass::trimAlone,
+                () -> pass.trimTogether(0));
+    }
+
+    private List<RecordRange> localRanges() {
+        List<RecordRange> ranges = new ArrayList<>();
+        local.values()
+                .forEach(
+                        index ->
+                                ranges.addAll(index.ranges(readers.acknowledged(index.partition))));
+        return ranges;
+    }
+
+    /**
+     * Removes the records before an offset, those older than a time and those before a position.
+     */
+    private void trim(
+            TimeIndex index, long minOffset, long minTime, long minPosition, Callback<Long> then) {
+        if (index.startsBefore(minTime, minPosition)) {
+            index.partition.search(
+                    record -> record.time() >= minTime && record.position() >= minPosition,
+                    then.after(offset -> trim(index, Math.max(offset, minOffset), then)));
+        } else {
+            trim(index, minOffset, then);
+        }
+    }
+
+    private void trim(TimeIndex index, long to, Callback<Long> then) {
+        Partition partition = index.partition;
+        // A restored backup may refer to cold segments that have been deleted since.
+        Callback<Long> skipMissing =
+                then.after(
+                        first -> {
+                            if (first > partition.start()) {
+                                trim(index, first, then);
+                            } else {
+                                then.done(first);
+                            }
+                        });
+        if (to > partition.start()) {
+            partition.trim(to, then.after(_ -> index.readFirst(skipMissing)));
+            readers.trimmed(partition);
+        } else {
+            index.readFirst(skipMissing);
+        }
+    }
+
+    /** One application of the limits. */
+    private final class Pass {
+        private final Retention retention;
+        private final long now;
+
+        /** A range that is still there after its split is unreadable, and not tried again. */
+        private final Set<RecordRange> tried = new HashSet<>();
+
+        Pass(Retention retention, long now) {
+            this.retention = retention;
+            this.now = now;
+        }
+
+        /**
+         * Runs a step on each partition that is not busy; a failure is reported and ends only its
+         * step.
+         */
+        void forEach(
+                List<TimeIndex> indexes,
+                BiConsumer<TimeIndex, Callback<Long>> step,
+                Runnable then) {
+            Callback.<TimeIndex, Long>all(
+                    indexes.stream().filter(index -> !busy.contains(index)).toList(),
+                    (index, ended) -> {
+                        busy.add(index);
+                        Runnable end =
+                                () -> {
+                                    busy.remove(index);
+                                    ended.done(0L);
+                                };
+                        step.accept(
+                                index,
+                                Callback.of(
+                                        _ -> end.run(),
+                                        problem -> {
+                                            readers.failed(problem);
+                                            end.run();
+                                        }));
+                    },
+                    Callback.of(_ -> then.run(), readers::failed));
+        }
+
+        void trimAlone(TimeIndex index, Callback<Long> then) {
+            Partition partition = index.partition;
+            long acknowledged = readers.acknowledged(partition);
             long minOffset =
                     Math.max(
-                            partition.end() - maxMessages,
-                            retention.untilAcknowledged() ? readers.acknowledged(partition) : 0);
-            long minPosition = partition.endPosition() - maxBytes;
-            head.busy = true;
-            Callback<Long> ended =
-                    Callback.of(
-                            _ -> head.busy = false,
-                            problem -> {
-                                head.busy = false;
-                                readers.failed(problem);
-                            });
-            if (head.isCurrent() && (head.time < minTime || head.position < minPosition)) {
-                partition.search(
-                        record -> record.time() >= minTime && record.position() >= minPosition,
-                        ended.after(offset -> trim(head, Math.max(offset, minOffset), ended)));
+                            lowerBound(partition.end(), retention.maxMessages()),
+                            retention.untilAcknowledged() ? acknowledged : 0);
+            Callback<Long> trimmed = then;
+            if (retention.limitsSize()) {
+                // Also after a failure: a subscription may have been moved past a lost segment.
+                trimmed =
+                        Callback.of(
+                                _ -> index.readAcknowledged(acknowledged, then),
+                                problem -> {
+                                    readers.failed(problem);
+                                    index.readAcknowledged(acknowledged, then);
+                                });
+            }
+            trim(
+                    index,
+                    minOffset,
+                    lowerBound(now, retention.maxAge()),
+                    lowerBound(partition.endPosition(), retention.maxBytes()),
+                    trimmed);
+        }
+
+        private static long lowerBound(long end, long limit) {
+            return limit == 0 ? Long.MIN_VALUE : end - limit;
+        }
+
+        /**
+         * Splits this node's uncertain ranges until none is left, then removes the certain ones.
+         */
+        void trimTogether(int round) {
+            if (!retention.limitsSize()) {
+                return;
+            }
+            List<RecordRange> ranges = localRanges();
+            remote.values().forEach(ranges::addAll);
+            List<Removal> plan =
+                    Stream.concat(
+                                    RemovalPlan.forMessages(ranges, retention.maxMessages(), now)
+                                            .stream(),
+                                    RemovalPlan.forBytes(ranges, retention.maxBytes(), now)
+                                            .stream())
+                            .toList();
+            Map<TimeIndex, RecordRange> splits = new LinkedHashMap<>();
+            Map<TimeIndex, List<Removal>> certain = new LinkedHashMap<>();
+            awaitsReport = false;
+            for (Removal removal : plan) {
+                RecordRange range = removal.range();
+                TimeIndex index = local.get(range.partition());
+                if (index == null) {
+                    awaitsReport |= !removal.certain();
+                } else if (removal.certain()) {
+                    certain.computeIfAbsent(index, _ -> new ArrayList<>()).add(removal);
+                } else if (range.messages() > 1
+                        && !busy.contains(index)
+                        && !tried.contains(range)) {
+                    splits.putIfAbsent(index, range);
+                }
+            }
+            if (splits.isEmpty() || round == MAX_ROUNDS) {
+                forEach(
+                        List.copyOf(certain.keySet()),
+                        (index, then) ->
+                                remove(index, Objects.requireNonNull(certain.get(index)), then),
+                        () -> {});
             } else {
-                trim(head, minOffset, ended);
+                tried.addAll(splits.values());
+                forEach(
+                        List.copyOf(splits.keySet()),
+                        (index, then) ->
+                                split(index, Objects.requireNonNull(splits.get(index)), then),
+                        () -> trimTogether(round + 1));
             }
         }
-    }
 
-    private void trim(Head head, long to, Callback<Long> then) {
-        if (to > head.partition.start()) {
-            head.partition.trim(to, then.after(_ -> refresh(head, then)));
-            readers.trimmed(head.partition);
-        } else {
-            refresh(head, then);
+        private void split(TimeIndex index, RecordRange range, Callback<Long> then) {
+            index.split(
+                    range,
+                    then.after(
+                            offset -> {
+                                reportDue = true;
+                                then.done(offset);
+                            }));
         }
-    }
 
-    private void refresh(Head head, Callback<Long> then) {
-        if (head.isCurrent()) {
-            then.done(head.offset);
-            return;
+        /** Whatever precedes a certain removal in its partition ranks before it, and goes too. */
+        private void remove(TimeIndex index, List<Removal> removals, Callback<Long> then) {
+            long offset = removals.stream().mapToLong(Removal::offset).max().orElseThrow();
+            long position = removals.stream().mapToLong(Removal::position).max().orElseThrow();
+            trim(index, offset, Long.MIN_VALUE, position, then);
         }
-        head.partition.recordAt(
-                head.partition.start(),
-                then.after(
-                        found -> {
-                            head.position =
-                                    found.map(StreamRecord::position)
-                                            .orElse(head.partition.endPosition());
-                            found.ifPresent(
-                                    first -> {
-                                        head.offset = first.offset();
-                                        head.time = first.time();
-                                    });
-                            // A restored backup may refer to cold segments that have been deleted
-                            // since.
-                            if (head.offset > head.partition.start()) {
-                                trim(head, head.offset, then);
-                            } else {
-                                then.done(head.offset);
-                            }
-                        }));
-    }
-
-    /** The largest size per partition at which all together stay within the limit. */
-    private long cap(
-            long limit,
-            ToLongFunction<Head> size,
-            ToLongFunction<StreamStatus.PartitionStatus> remoteSize) {
-        if (limit == 0) {
-            return Long.MAX_VALUE;
-        }
-        long[] sizes =
-                LongStream.concat(
-                                heads.values().stream().mapToLong(size),
-                                remote.values().stream().mapToLong(remoteSize))
-                        .sorted()
-                        .toArray();
-        long left = limit;
-        for (int i = 0; i < sizes.length; i++) {
-            long share = left / (sizes.length - i);
-            if (sizes[i] > share) {
-                return share;
-            }
-            left -= sizes[i];
-        }
-        return Long.MAX_VALUE;
     }
 }

@@ -71,11 +71,36 @@ public final class Catalog {
         StreamDefinition merged = stream;
         for (SubscriptionDefinition old :
                 find(stream.name()).map(StreamDefinition::subscriptions).orElse(List.of())) {
-            merged =
-                    merged.with(
-                            stream.subscription(old.group()).orElse(old).withPaused(old.paused()));
+            SubscriptionDefinition next = stream.subscription(old.group()).orElse(old);
+            // An age was fixed to a time when the subscription was created.
+            Position start = next.start() instanceof Position.Ago ? old.start() : next.start();
+            merged = merged.with(next.withStart(start).withPaused(old.paused()));
         }
         return with(merged);
+    }
+
+    /**
+     * Fixes the start of each subscription that the previous catalog lacks; see {@link
+     * Position#forCursor}.
+     */
+    public Catalog withStartsAt(long now, Catalog previous) throws StreamException {
+        Catalog next = new Catalog(streams.values());
+        for (StreamDefinition stream : streams.values()) {
+            List<SubscriptionDefinition> fixed = new ArrayList<>();
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                boolean exists =
+                        previous.find(stream.name())
+                                .flatMap(old -> old.subscription(each.group()))
+                                .isPresent();
+                fixed.add(
+                        each.withStart(
+                                exists
+                                        ? Position.absolute(each.start(), now)
+                                        : Position.forCursor(each.start(), now)));
+            }
+            next.streams.put(stream.name(), stream.with(stream.id(), fixed));
+        }
+        return next;
     }
 
     public Catalog without(String name) throws StreamException {

@@ -8,4 +8,9 @@ package io.rotamq.core.stream.model;
  */
 public record Retention(long maxAge, long maxBytes, long maxMessages, boolean untilAcknowledged) {
     public static final Retention FOREVER = new Retention(0, 0, 0, false);
+
+    /** Whether a limit spans all partitions. */
+    public boolean limitsSize() {
+        return maxBytes > 0 || maxMessages > 0;
+    }
 }

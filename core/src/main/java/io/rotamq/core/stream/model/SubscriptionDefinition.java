@@ -29,6 +29,10 @@ public record SubscriptionDefinition(
         return new SubscriptionDefinition(id, share, filter, type, start, policy, value);
     }
 
+    SubscriptionDefinition withStart(Position value) {
+        return new SubscriptionDefinition(id, share, filter, type, value, policy, paused);
+    }
+
     SubscriptionDefinition withId(long value) {
         return new SubscriptionDefinition(value, share, filter, type, start, policy, paused);
     }

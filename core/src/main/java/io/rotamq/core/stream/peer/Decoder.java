@@ -23,6 +23,11 @@ public final class Decoder {
         this.at = from;
     }
 
+    /** Whether an optional field follows that earlier releases did not write. */
+    boolean hasMore() {
+        return at < in.length;
+    }
+
     public long number() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE && at < in.length; shift += 7) {

@@ -65,7 +65,7 @@ final class MessageCodec {
                             .list(m.records(), out::bytes);
             case Appended m ->
                     out.number('a').number(m.partition()).number(m.sequence()).constant(m.result());
-            case Sizes m -> StatusCodec.writePartitions(out.number('S'), m.partitions());
+            case Sizes m -> StatusCodec.writeSizes(out.number('S'), m);
             case Purged m -> out.number('P').integers(m.partitions());
             case Request m -> out.number('R').number(m.id()).bytes(m.body());
             case Reply m -> out.number('r').number(m.id()).bytes(m.body());
@@ -98,7 +98,7 @@ final class MessageCodec {
             case 'L' -> new Claims(in.list(in::number));
             case 'A' -> new Append(in.integer(), in.number(), in.number(), in.list(in::bytes));
             case 'a' -> new Appended(in.integer(), in.number(), in.constant(AppendResult.values()));
-            case 'S' -> new Sizes(StatusCodec.readPartitions(in, null));
+            case 'S' -> StatusCodec.readSizes(in);
             case 'P' -> new Purged(in.list(in::integer));
             case 'R' -> new Request(in.number(), in.bytes());
             case 'r' -> new Reply(in.number(), in.bytes());

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.mqtt.Publish;
@@ -31,8 +32,21 @@ public sealed interface PeerMessage {
         DISK_FULL
     }
 
-    /** The sender's partitions, for retention limits of the whole stream. */
-    record Sizes(List<StreamStatus.PartitionStatus> partitions) implements PeerMessage {}
+    /**
+     * The sender's partitions, for retention limits of the whole stream.
+     *
+     * @param ranges empty from a release that sends only sizes
+     */
+    record Sizes(List<StreamStatus.PartitionStatus> partitions, List<RecordRange> ranges)
+            implements PeerMessage {
+        public List<RecordRange> rangesOf(StreamStatus.PartitionStatus size) {
+            List<RecordRange> found =
+                    ranges.stream().filter(each -> each.partition() == size.partition()).toList();
+            return found.isEmpty() && size.end() > size.start()
+                    ? List.of(RecordRange.of(size))
+                    : found;
+        }
+    }
 
     /** The partitions of a deleted stream whose logs are gone. */
     record Purged(List<Integer> partitions) implements PeerMessage {}

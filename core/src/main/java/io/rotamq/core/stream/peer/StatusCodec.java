@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
@@ -44,7 +45,38 @@ public final class StatusCodec {
                         .toList());
     }
 
-    static void writePartitions(Encoder out, List<PartitionStatus> partitions) {
+    static void writeSizes(Encoder out, PeerMessage.Sizes sizes) {
+        writePartitions(out, sizes.partitions());
+        out.list(
+                sizes.ranges(),
+                each ->
+                        out.number(each.partition())
+                                .number(each.offset())
+                                .number(each.messages())
+                                .number(each.position())
+                                .number(each.bytes())
+                                .number(each.times().min())
+                                .number(each.times().max())
+                                .flag(each.acknowledged()));
+    }
+
+    static PeerMessage.Sizes readSizes(Decoder in) {
+        return new PeerMessage.Sizes(
+                readPartitions(in, null), in.hasMore() ? in.list(() -> readRange(in)) : List.of());
+    }
+
+    private static RecordRange readRange(Decoder in) {
+        return new RecordRange(
+                in.integer(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                new RecordRange.Times(in.number(), in.number()),
+                in.flag());
+    }
+
+    private static void writePartitions(Encoder out, List<PartitionStatus> partitions) {
         out.list(
                 partitions,
                 each ->
@@ -54,7 +86,7 @@ public final class StatusCodec {
                                 .number(each.bytes()));
     }
 
-    static List<PartitionStatus> readPartitions(Decoder in, @Nullable String leader) {
+    private static List<PartitionStatus> readPartitions(Decoder in, @Nullable String leader) {
         return in.list(
                 () ->
                         new PartitionStatus(

@@ -126,7 +126,7 @@ final class StreamSubscriptionCommands {
         @Option(
                 names = "--start",
                 paramLabel = "POSITION",
-                description = "earliest (default), latest, an offset or a time.")
+                description = Position.ALLOWED + ". Default: earliest.")
         private @Nullable String start;
 
         Create(Surroundings surroundings) {
@@ -137,6 +137,7 @@ final class StreamSubscriptionCommands {
         void ask(AdminClient broker) throws AdminClient.Failed {
             put("share", share);
             put("filter", filter);
+            explainTime(start);
             put("start", start);
             print(broker.post(streamPath() + "/subscriptions", options()));
         }
@@ -189,6 +190,7 @@ final class StreamSubscriptionCommands {
 
         @Override
         void ask(AdminClient broker) throws AdminClient.Failed {
+            explainTime(position);
             put("to", position);
             put("partition", partition);
             print(broker.post(path("/seek"), request));

@@ -2,6 +2,7 @@ package io.rotamq.server.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
@@ -85,6 +86,15 @@ final class StreamsCommand implements Callable<Integer> {
         void put(String key, @Nullable Object value) {
             if (value != null) {
                 request.put(key, value);
+            }
+        }
+
+        /** Names the zone in which a time is understood, unless it is given in UTC. */
+        void explainTime(@Nullable String position) {
+            if (position != null
+                    && Position.parse(position).orElse(null) instanceof Position.Time time
+                    && !position.endsWith("Z")) {
+                surroundings.err().println(Table.harmless(position) + " is " + time + " (UTC).");
             }
         }
 
@@ -274,7 +284,7 @@ final class StreamsCommand implements Callable<Integer> {
         @Option(
                 names = "--from",
                 paramLabel = "POSITION",
-                description = "earliest (default), an offset or a time.")
+                description = Position.ALLOWED + ". Default: earliest.")
         private String from = "earliest";
 
         @Option(names = "--limit", paramLabel = "N", description = "Stop after so many messages.")
@@ -289,6 +299,7 @@ final class StreamsCommand implements Callable<Integer> {
             if (limit < 1) {
                 throw new AdminClient.Failed("--limit must be at least 1", ExitStatus.USAGE);
             }
+            explainTime(from);
             JsonNode offsets = broker.get(streamPath(), Map.of()).path("offsets");
             for (int index :
                     partition == null

@@ -1,0 +1,46 @@
+package io.rotamq.core.stream.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.model.RecordRange;
+import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
+import io.rotamq.core.stream.peer.PeerMessage.Sizes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Earlier releases send and read the sizes of partitions without their ranges. */
+class SizesCodecTest {
+    private static final byte[] WITHOUT_RANGES = {'S', 1, 3, 10, 30, 100};
+    private static final PartitionStatus SIZE = new PartitionStatus(3, 10, 30, 100);
+
+    @Test
+    void countsAPartitionWithoutRangesAsOneRangeOfUnknownAge() {
+        Sizes sizes = (Sizes) MessageCodec.read(new Decoder(WITHOUT_RANGES));
+
+        assertThat(sizes.rangesOf(SIZE))
+                .containsExactly(
+                        new RecordRange(
+                                3,
+                                10,
+                                20,
+                                0,
+                                100,
+                                new RecordRange.Times(0, Long.MAX_VALUE),
+                                false));
+    }
+
+    @Test
+    void writesRangesAfterTheFieldsThatEarlierReleasesRead() {
+        Sizes sizes =
+                new Sizes(
+                        List.of(SIZE),
+                        List.of(
+                                new RecordRange(
+                                        3, 10, 20, 50, 100, new RecordRange.Times(7, 9), true)));
+        Encoder out = new Encoder();
+        MessageCodec.write(out, sizes);
+
+        assertThat(out.toBytes()).startsWith(WITHOUT_RANGES);
+        assertThat(MessageCodec.read(new Decoder(out.toBytes()))).isEqualTo(sizes);
+    }
+}
