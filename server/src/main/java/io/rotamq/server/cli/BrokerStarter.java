@@ -4,14 +4,15 @@ import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
 import io.rotamq.server.config.settings.Configuration;
 
-/** Starts a broker; the command line knows no more of it. */
+/**
+ * Starts a broker; tests substitute a fake.
+ */
 @FunctionalInterface
 public interface BrokerStarter {
 
     /**
      * Returns when the broker accepts connections on all its listeners.
-     *
-     * @throws StartException when it cannot, with everything released that it had taken
+     * | @throws StartException when it cannot start; its resources are released
      */
     RunningBroker start(Configuration configuration) throws StartException;
 }

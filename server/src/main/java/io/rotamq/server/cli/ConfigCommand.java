@@ -21,7 +21,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Looks at the configuration without starting anything. */
+/**
+ * Inspects the configuration without starting a broker.
+ */
 @Command(name = "config", description = "Checks or shows the configuration.")
 final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -83,7 +85,9 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
-    /** Shows what {@code start} with the same options would take. */
+    /**
+     * Shows the settings that {@code start} would use with the same options.
+     */
     @Command(
             name = "show",
             description = {

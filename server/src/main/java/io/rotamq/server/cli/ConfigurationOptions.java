@@ -12,7 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which a command takes its configuration. */
+/**
+ * The options that select a configuration.
+ */
 final class ConfigurationOptions {
     @Option(
             names = {"-c", "--config"},

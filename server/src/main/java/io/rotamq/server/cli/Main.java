@@ -29,7 +29,9 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command {@code rotamq}: finds the subcommand, runs it, and says how it went. */
+/**
+ * The command {@code rotamq}: runs a subcommand and exits with its status.
+ */
 @Command(
         name = "rotamq",
         description = "An MQTT broker that shares one stream of messages over many workers.",
@@ -46,7 +48,7 @@ public final class Main implements Callable<Integer> {
             usageHelp = true,
             scope = ScopeType.INHERIT,
             description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // its being there is what counts
+    @SuppressWarnings("UnusedVariable") // picocli acts on it
     private boolean help;
 
     @Option(
@@ -73,7 +75,9 @@ public final class Main implements Callable<Integer> {
         this.stopSignal = stopSignal;
     }
 
-    /** Runs what the arguments say and ends the process with its exit status. */
+    /**
+     * Runs the command and ends the process with its exit status.
+     */
     public void runAndExit(String... arguments) {
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);

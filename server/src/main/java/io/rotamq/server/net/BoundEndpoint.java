@@ -1,8 +1,7 @@
 package io.rotamq.server.net;
 
 /**
- * Where a listener really listens.
- *
+ * The address that a listener is bound to.
  * @param name of the {@link Endpoint}
  * @param host as configured
  * @param port the actual one, never 0

@@ -23,7 +23,9 @@ final class BurstAllowance {
         this.startedAt = nanos;
     }
 
-    /** Whether one more message may follow so many pending bytes. */
+    /**
+     * Whether another message may be sent while this many bytes are pending.
+     */
     boolean allows(long pending, long nanos) {
         spent |= pending > limit || nanos - startedAt > MAX_NANOS;
         if (!spent) {
@@ -32,7 +34,9 @@ final class BurstAllowance {
         return !spent;
     }
 
-    /** Pending bytes that the burst explains, and that are no reason to stop reading the peer. */
+    /**
+     * The pending bytes due to the burst, which are no reason to stop reading from the peer.
+     */
     long granted() {
         return granted;
     }

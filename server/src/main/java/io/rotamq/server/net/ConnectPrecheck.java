@@ -4,20 +4,20 @@ import io.rotamq.mqtt.Connect;
 import java.util.function.BooleanSupplier;
 
 /**
- * Finds out about a CONNECT what takes too long for a loop, such as whether a password is right.
- * The core sees the CONNECT afterwards.
+ * Runs the checks of a CONNECT that are too slow for an event loop, such as hashing its password. The core receives the CONNECT afterwards.
  */
 @FunctionalInterface
 public interface ConnectPrecheck {
-    /** Nothing takes long. */
+    /**
+     * Checks nothing.
+     */
     ConnectPrecheck NONE = (connect, wanted, then) -> false;
 
     /**
-     * Called on the connection's loop; must not block.
-     *
-     * @param wanted whether the connection is still there; any thread may ask
-     * @param then to be run once, on any thread, when the core may see the CONNECT
-     * @return false: there is nothing to find out, and {@code then} is not run
+     * Starts the check. Called on the connection's loop; must not block.
+     * | @param wanted whether the connection is still open; may be called on any thread
+     * @param then to be run once, on any thread, when the check is done
+     * @return false if no check is needed; {@code then} is not run
      */
     boolean begin(Connect connect, BooleanSupplier wanted, Runnable then);
 }

@@ -25,27 +25,32 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbound half of one network connection: from its channel to the core's {@link Client}. Last
- * in the pipeline, so that what arrives is the bare stream of MQTT, whatever carried it.
- *
- * <p>Everything happens on the loop that the channel is registered with. Only {@link #moveTo}
- * changes that, before anything but CONNECT was dealt with.
+ * The inbound half of a connection: passes packets from the channel to the core's {@link Client}. It is last in the pipeline, so it sees plain MQTT on every transport.
+ * | <p>Runs on the channel's loop. Only {@link #moveTo} changes the loop, before any packet after CONNECT is processed.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter
         implements InboundMemory.Evictable {
-    /** Why nothing is read: the core said so. */
+    /**
+     * A reason to pause reading, like the next four: the core applies backpressure.
+     */
     static final int BY_CORE = 1;
 
-    /** The peer does not read what it is sent. */
+    /**
+     * The peer does not read its output.
+     */
     static final int SLOW_READER = 2;
 
     /** The mailbox of another shard is full. */
     static final int CONGESTED = 4;
 
-    /** On the way to another loop. */
+    /**
+     * The connection is moving to another loop.
+     */
     private static final int MOVING = 8;
 
-    /** Something is found out about the CONNECT, elsewhere. */
+    /**
+     * The {@link ConnectPrecheck} is running.
+     */
     private static final int PRECHECKING = 16;
 
     /** How long a peer that half-closed after its CONNECT may wait for the password check. */
@@ -68,17 +73,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private boolean closing;
     private boolean inputEnded;
 
-    /** Whether what there is to find out about the CONNECT was asked for. */
+    /**
+     * Whether the {@link ConnectPrecheck} has been called.
+     */
     private boolean precheckStarted;
 
     /** Volatile, because a timer of the first loop reads it after the connection has moved. */
     private volatile boolean prechecking;
 
-    /** Since when much of a cut packet is held, as {@link InboundMemory} counts; 0: it is not. */
+    /**
+     * The ticket in {@link InboundMemory} while a large partial packet is buffered; otherwise 0.
+     */
     private long memoryTicket;
 
     /**
-     * @param plainTcp whether nothing but this is in the channel's pipeline
+     * @param plainTcp whether the pipeline has neither TLS nor WebSocket
      */
     ConnectionHandler(
             Channel channel,
@@ -123,7 +132,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         in.release();
     }
 
-    /** Decodes from what was read or, if null, from what was held; every failure ends here. */
+    /**
+     * Decodes new input or, if that is null, the buffered input. Handles every failure.
+     */
     private void decode(@Nullable ByteBuf in) {
         decoding = true;
         Shard shard = loop.shard();
@@ -136,7 +147,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             }
         } catch (MqttException bad) {
             refuse(bad);
-        } catch (Throwable failure) { // the edge of the loop: costs this connection, whatever it is
+        } catch (Throwable failure) { // close only this connection, and keep the loop running
             abort("serving a connection", failure);
         } finally {
             decoding = false;
@@ -162,7 +173,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         loop.executor().execute(this::dropPartialPacket);
     }
 
-    /** While memory is short, a packet that takes too long to come ends its connection. */
+    /**
+     * Closes a connection whose partial packet was evicted because memory is short.
+     */
     private void dropPartialPacket() {
         if (reader.isHolding() && !closing) {
             refuse(
@@ -217,7 +230,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         return begun;
     }
 
-    /** The core gets the CONNECT now, from the bytes that waited. */
+    /**
+     * Passes the buffered CONNECT to the core.
+     */
     private void endPrecheck() {
         prechecking = false;
         pauses &= ~PRECHECKING;
@@ -232,12 +247,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         return pauses == 0 && !closing;
     }
 
-    /** Whether the CONNECT is needed once more. */
+    /**
+     * Whether the CONNECT must stay buffered, to be decoded again.
+     */
     boolean repeatsConnect() {
         return (pauses & (MOVING | PRECHECKING)) != 0;
     }
 
-    /** Whether the connection is on its way out: further input is dropped. */
+    /**
+     * Whether the connection is closing, so that further input is dropped.
+     */
     boolean isClosing() {
         return closing;
     }
@@ -266,7 +285,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         int before = pauses;
         pauses &= ~reason;
         if (before != 0 && pauses == 0 && !decoding) {
-            // Later, for this may be called from within the core, which must not be entered twice.
+            // Deferred, because the core may be the caller and is not re-entrant.
             loop.executor().execute(this::proceed);
         }
     }
@@ -277,7 +296,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Tells the channel, once whatever came in has been dealt with: this can be a system call. */
+    /**
+     * Updates auto-read once per batch of input, because that can be a system call.
+     */
     private void applyPauses() {
         boolean reading = pauses == 0;
         // Resuming reads after the end of input would close the channel with its replies unsent.
@@ -290,8 +311,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * The peer sends nothing more, but may read. The answers to what it sent last go out before the
-     * channel is closed.
+     * The peer has half-closed. The replies to its last packets are sent before the channel closes.
      */
     private void endOfInput() {
         inputEnded = true;
@@ -356,7 +376,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         connection.checkWritability();
     }
 
-    /** There is room again in the outbound buffer. */
+    /**
+     * Called when the outbound buffer has room again.
+     */
     void writable() {
         Client current = client;
         if (current == null || closing) {
@@ -364,7 +386,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         try {
             current.writable();
-        } catch (Throwable failure) { // the edge of the loop
+        } catch (Throwable failure) { // must not reach the event loop
             abort("resuming deliveries", failure);
         }
     }
@@ -380,13 +402,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         if (current != null) {
             try {
                 current.closed();
-            } catch (Throwable failure) { // the edge of the loop
+            } catch (Throwable failure) { // must not reach the event loop
                 loop.failures().record("ending a connection", failure);
             }
         }
     }
 
-    /** A failed read or write, or a peer that speaks no TLS or HTTP: neither is news. */
+    /**
+     * Closes the connection. I/O errors and invalid TLS or HTTP are routine, and not logged.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         boolean common =
@@ -399,21 +423,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         closeBroken();
     }
 
-    /** The connection cannot be used any more. */
+    /**
+     * Closes the connection at once, without flushing.
+     */
     void closeBroken() {
         closing = true;
         connection.closeNow();
     }
 
-    /** Gives up a connection that a programming error left in an unknown state. */
+    /**
+     * Closes a connection that an unexpected exception left in an unknown state.
+     */
     void abort(String doing, Throwable failure) {
         loop.failures().record(doing, failure);
         closeBroken();
     }
 
     /**
-     * Leaves this loop for the one that owns the session. The bytes behind CONNECT, and CONNECT
-     * itself for the sake of the decoder, wait in {@link PacketReader} meanwhile.
+     * Moves the connection to the loop that owns its session. Meanwhile the CONNECT and the bytes after it stay buffered in the {@link PacketReader}.
      */
     void moveTo(ShardLoop target, Connect connect) {
         if (!decoding) {
@@ -450,7 +477,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         try {
             client = target.shard().accept(connection);
             reader.replayConnect(target.topics(), connect, this);
-        } catch (MqttException | RuntimeException failure) { // the edge of the loop
+        } catch (MqttException | RuntimeException failure) { // must not reach the event loop
             abort("moving a connection", failure);
         } finally {
             decoding = false;

@@ -7,8 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the layers of an endpoint on each of its connections: TLS, WebSocket, MQTT. One for each
- * listener, used on all loops.
+ * Builds each connection's pipeline: PROXY protocol, TLS, WebSocket, MQTT. One per listener, used on all loops.
  */
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final Endpoint endpoint;

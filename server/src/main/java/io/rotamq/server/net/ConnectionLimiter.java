@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lets in so many connections and closes what comes beyond, before it costs anything. In front of
- * the acceptors of all listeners, which share the bound; any loop.
+ * Enforces the connection limit by closing further connections as soon as they are accepted. All listeners share one instance. Thread-safe.
  */
 @Sharable
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
@@ -68,7 +67,9 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Waits until nobody is in; false: not in time, or interrupted. */
+    /**
+     * Waits until all connections are closed; false on timeout or interrupt.
+     */
     synchronized boolean awaitAllClosed(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         try {

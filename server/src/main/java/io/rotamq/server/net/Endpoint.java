@@ -3,9 +3,8 @@ package io.rotamq.server.net;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One place to listen for clients.
- *
- * @param name as the ready line, the log and {@code ConnectionInfo} call it
+ * The settings of one listener.
+ * @param name shown in the ready line, the log and {@code ConnectionInfo}
  * @param host name or address to bind
  * @param port 0 picks a free one
  * @param tls whether connections begin with a TLS handshake

@@ -14,8 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What listens. {@link #bind} is the moment when clients can come; {@link #stopAccepting} the one
- * when no more can. Connections are dealt to the loops in turn.
+ * The listeners. They accept clients from {@link #bind} until {@link #stopAccepting}, and assign connections to the loops round-robin.
  */
 public final class Endpoints {
     private static final int BACKLOG = 4_096;
@@ -37,11 +36,9 @@ public final class Endpoints {
     }
 
     /**
-     * Listens on all of them or, failing that, on none.
-     *
-     * @param tls for those that want it; may be null if none does
-     * @throws IOException if an address is not to be had, or a certificate cannot be used; the
-     *     message is for the operator
+     * Binds all endpoints, or none if one fails.
+     * | @param tls may be null if no endpoint uses TLS
+     * @throws IOException if an address cannot be bound or a certificate cannot be used; the message is for the operator
      */
     public static Endpoints bind(
             List<Endpoint> wanted, @Nullable TlsFiles tls, TransportLimits limits, EventLoops loops)
@@ -105,7 +102,9 @@ public final class Endpoints {
         return bootstrap;
     }
 
-    /** What is listened on, in the order of configuration. */
+    /**
+     * The bound addresses, in configuration order.
+     */
     public List<BoundEndpoint> bound() {
         return List.copyOf(bound);
     }
@@ -115,7 +114,9 @@ public final class Endpoints {
         return limiter.open();
     }
 
-    /** Looks at once whether the certificate files have changed. */
+    /**
+     * Checks the certificate files for changes now.
+     */
     public void reloadTls() {
         TlsContexts contexts = tls;
         if (contexts != null) {

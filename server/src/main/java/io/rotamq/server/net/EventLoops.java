@@ -15,15 +15,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The broker's threads: one event loop for each shard of the node. Made before the node, which
- * needs it as its {@link Waker}; {@link #start} then gives each loop its shard.
+ * The event loops, one per shard. Created before the node, which needs this as its {@link Waker}; {@link #start} then assigns the shards.
  */
 public final class EventLoops implements Waker {
     private static final long TICK_MILLIS = 100;
 
     /**
-     * A loop that is told to stop with no time to be quiet may end without having closed its
-     * connections: only what is still open needs that.
+     * Without a quiet period, a loop may terminate before it has closed its connections. Used only if some are still open.
      */
     private static final long QUIET_MILLIS = 50;
 
@@ -41,7 +39,9 @@ public final class EventLoops implements Waker {
 
     private ConnectPrecheck precheck = ConnectPrecheck.NONE;
 
-    /** Whether a drained mailbox should be told; written by all loops. */
+    /**
+     * Whether a connection is paused by congestion; written by all loops.
+     */
     private volatile boolean pausedReaders;
 
     private EventLoops(int count, Transport transport) {
@@ -53,7 +53,9 @@ public final class EventLoops implements Waker {
                         transport.handlers());
     }
 
-    /** So many loops on the best transport of this machine. */
+    /**
+     * Creates the loops on the fastest available transport.
+     */
     public static EventLoops create(int count) {
         return new EventLoops(count, Transport.best());
     }
@@ -62,12 +64,16 @@ public final class EventLoops implements Waker {
         return new EventLoops(count, transport);
     }
 
-    /** The same without anything to find out before CONNECT. */
+    /**
+     * Starts without a {@link ConnectPrecheck}.
+     */
     public void start(Node node) {
         start(node, ConnectPrecheck.NONE);
     }
 
-    /** Gives each loop its shard and starts the timers; before anything listens. */
+    /**
+     * Assigns the shards and starts the timers. Call it before binding listeners.
+     */
     public void start(Node node, ConnectPrecheck connectPrecheck) {
         precheck = connectPrecheck;
         List<ShardLoop> made = new ArrayList<>();
@@ -110,7 +116,9 @@ public final class EventLoops implements Waker {
         return false;
     }
 
-    /** Somebody stopped reading until the others' mailboxes are drained. */
+    /**
+     * Notes that a connection is paused until the other shards' mailboxes drain.
+     */
     void notePausedReaders() {
         pausedReaders = true;
     }
@@ -119,9 +127,11 @@ public final class EventLoops implements Waker {
         return pausedReaders;
     }
 
-    /** A mailbox was drained: each loop looks whether its readers may go on. */
+    /**
+     * Called after a mailbox has drained: each loop checks whether it can resume reading.
+     */
     void resumeReaders() {
-        pausedReaders = false; // whoever has to wait on says so again; the tick catches a race
+        pausedReaders = false; // loops that are still congested set it again; the tick covers a race
         for (ShardLoop loop : loops) {
             loop.executor().execute(loop::resumeReaders);
         }
@@ -174,7 +184,9 @@ public final class EventLoops implements Waker {
         return loop;
     }
 
-    /** Closes what is still open and ends the threads. Last of all; false: not in time. */
+    /**
+     * Closes the remaining connections and stops the threads; false on timeout.
+     */
     public boolean stop(Duration limit) {
         long millis = limit.toMillis();
         for (ShardLoop loop : loops) {

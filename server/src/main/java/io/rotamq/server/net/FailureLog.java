@@ -6,14 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where programming errors end that were caught at the edge of a loop: each is counted, each kind
- * is logged once, so that one client that provokes it again and again cannot fill the log. Used by
- * all loops.
+ * Counts unexpected exceptions caught on the event loops. Each kind is logged once, so that a client that triggers one repeatedly cannot fill the log. Thread-safe.
  */
 final class FailureLog {
     private static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
 
-    /** Kinds are the program's, not the client's, but let nothing grow for ever. */
+    /**
+     * Bounds the memory, although clients cannot create new kinds.
+     */
     private static final int MAX_KINDS = 1_000;
 
     private final TransportCounters counters;

@@ -7,20 +7,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes of cut packets that wait for their rest, on all loops together. Many peers that send
- * most of a large packet must not use up the memory from which all connections take their buffers:
- * beyond the limit those go that have held theirs for the longest time, whoever it is that needs
- * the room. Small pieces do not count, so that what is shared is rarely touched.
+ * Limits the memory of partial packets on all loops. Peers that send most of a large packet and then stall must not exhaust the buffer pool: above the limit, the connections with the oldest partial packets are closed. Small buffers are not counted, which keeps the shared counter off the common path. Thread-safe.
  */
 final class InboundMemory {
-    /** Pieces up to this size are free. */
+    /**
+     * Buffers up to this size are not counted.
+     */
     private static final int UNCOUNTED_BYTES = 16 * 1024;
 
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong tickets = new AtomicLong();
 
-    /** Whether a holder is about to give up: nobody else has to before it has. */
+    /**
+     * Whether an eviction is in progress; only one runs at a time.
+     */
     private final AtomicBoolean evicting = new AtomicBoolean();
 
     private final ConcurrentSkipListMap<Long, Evictable> holders = new ConcurrentSkipListMap<>();
@@ -29,18 +30,26 @@ final class InboundMemory {
         this.limit = limit;
     }
 
-    /** Whoever holds a cut packet. */
+    /**
+     * A connection that holds a partial packet.
+     */
     interface Evictable {
-        /** Lets go of it soon, and of its connection; any thread. */
+        /**
+         * Asynchronously frees the packet and closes the connection. Called on any thread.
+         */
         void evict();
     }
 
-    /** Half of what there is for buffers outside of the heap. */
+    /**
+     * A limit of half of the direct memory.
+     */
     static InboundMemory ofThisProcess() {
         return new InboundMemory(PlatformDependent.maxDirectMemory() / 2);
     }
 
-    /** What a buffer of this capacity counts. */
+    /**
+     * The bytes counted for a buffer of this capacity.
+     */
     static int charge(int capacity) {
         return capacity <= UNCOUNTED_BYTES ? 0 : capacity;
     }
@@ -50,7 +59,9 @@ final class InboundMemory {
         used.addAndGet(difference);
     }
 
-    /** A holder begins to hold; its ticket says since when. */
+    /**
+     * Registers a holder and returns its ticket. Lower tickets are evicted first.
+     */
     long register(Evictable holder) {
         long ticket = tickets.incrementAndGet();
         holders.put(ticket, holder);
@@ -61,7 +72,9 @@ final class InboundMemory {
         holders.remove(ticket);
     }
 
-    /** If all that is held is too much, makes one holder give up, the one that began first. */
+    /**
+     * Evicts the oldest holder if the total is above the limit.
+     */
     void evictIfOverLimit() {
         if (used.get() > limit && evicting.compareAndSet(false, true)) {
             Map.Entry<Long, Evictable> oldest = holders.pollFirstEntry();
@@ -73,7 +86,9 @@ final class InboundMemory {
         }
     }
 
-    /** A holder has given up, and its bytes do not count any more. */
+    /**
+     * Called after an evicted holder has freed its buffer.
+     */
     void evictionDone() {
         evicting.set(false);
         evictIfOverLimit();

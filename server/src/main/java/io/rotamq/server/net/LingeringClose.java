@@ -11,13 +11,8 @@ import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes so that the peer can read why. A socket that is closed with bytes unread answers with a
- * reset, which makes the peer's system throw away what it has not read yet, for example the
- * DISCONNECT with the reason. So the sending side is shut first, and what still arrives is read and
- * dropped until the peer closes, too; the connection's close deadline bounds that.
- *
- * <p>Put in front of the pipeline when a connection closes, so that TLS and WebSocket have said
- * their farewell when it is reached.
+ * Closes a connection so that the peer can read the last packets. Closing a socket with unread input sends a reset, which makes the peer's kernel discard data such as the DISCONNECT with the reason. So the output is shut down first, and input is discarded until the peer closes too or the close deadline passes.
+ * | <p>Added at the head of the pipeline, so that TLS and WebSocket send their close messages first.
  */
 final class LingeringClose extends ChannelDuplexHandler {
     private @Nullable ChannelPromise closed;

@@ -17,8 +17,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outbound half of one network connection, as the core sees it: encodes packets, flushes them
- * once for each turn of the loop, tells when there is too much. Owned by the connection's loop.
+ * The outbound half of a connection, as the core sees it: encodes packets, flushes them once per loop iteration and signals backpressure. Owned by the connection's loop.
  */
 final class MqttConnection implements Connection {
     /**
@@ -37,18 +36,26 @@ final class MqttConnection implements Connection {
 
     private long closesAt;
 
-    /** What of the waiting bytes is counted in {@link OutboundMemory}. */
+    /**
+     * The pending bytes currently counted in {@link OutboundMemory}.
+     */
     private long counted;
 
-    /** Whether the loop looks after this connection now and then. */
+    /**
+     * Whether the loop polls this connection's backlog on each tick.
+     */
     private boolean watched;
 
     private boolean dirty;
 
-    /** Whether the bound was exceeded and there is not yet enough room again. */
+    /**
+     * Set when the bound is exceeded, and cleared at the low-water mark.
+     */
     private boolean full;
 
-    /** Of the current period of being full; null if no QoS 0 message came during it. */
+    /**
+     * The allowance since the buffer became full; null until a QoS 0 message needs one.
+     */
     private @Nullable BurstAllowance burst;
 
     MqttConnection(
@@ -150,7 +157,7 @@ final class MqttConnection implements Connection {
                 out.writeBytes(payload);
             } else {
                 ByteBuf shared = handler.loop().shared(payload);
-                out = null; // append gives the buffer up, even if it fails
+                out = null; // append releases the buffer, even if it fails
                 outbound.append(shared, handler.loop());
             }
         } catch (RuntimeException | OutOfMemoryError failure) {
@@ -158,7 +165,9 @@ final class MqttConnection implements Connection {
         }
     }
 
-    /** Costs this connection, not the one whose packet it is that goes to many. */
+    /**
+     * Discards the half-encoded packet and closes this connection, not the publisher's.
+     */
     private void undo(@Nullable ByteBuf out, int start, String doing, Throwable failure) {
         if (out != null) {
             out.writerIndex(start);
@@ -175,7 +184,9 @@ final class MqttConnection implements Connection {
         return outbound.bufferFor(loop, payload);
     }
 
-    /** Called by the loop at the end of a turn in which something was encoded. */
+    /**
+     * Called at the end of a loop iteration in which something was encoded.
+     */
     void flush() {
         dirty = false;
         if (outbound.isEmpty()) {
@@ -202,9 +213,11 @@ final class MqttConnection implements Connection {
         checkWritability();
     }
 
-    /** Looks how much waits for the peer, for the count of all. */
+    /**
+     * Updates {@link OutboundMemory} and returns the pending bytes.
+     */
     private long recount() {
-        long now = outbound.pending(); // none when the channel is gone
+        long now = outbound.pending(); // 0 once the channel has closed
         if (now != counted) {
             handler.loop().outboundMemory().add(now - counted);
             counted = now;
@@ -212,7 +225,9 @@ final class MqttConnection implements Connection {
         return now;
     }
 
-    /** By the loop, now and then as long as bytes wait; false when none do. */
+    /**
+     * Called on each tick while bytes are pending; returns whether some still are.
+     */
     boolean pollBacklog() {
         watched = recount() > 0;
         checkWritability();
@@ -245,7 +260,9 @@ final class MqttConnection implements Connection {
         return handler.loop().outboundMemory().bound(configured);
     }
 
-    /** Tells the core, once, when the peer has read enough of what was too much. */
+    /**
+     * Notifies the core when a full buffer has drained to the low-water mark.
+     */
     void checkWritability() {
         if (full && !handler.isClosing() && outbound.pending() <= bound(limits.lowWaterMark())) {
             full = false;
@@ -285,12 +302,16 @@ final class MqttConnection implements Connection {
         }
     }
 
-    /** When {@link #closeNow} follows, in {@link System#nanoTime}. */
+    /**
+     * The deadline for {@link #closeNow}, in {@link System#nanoTime}.
+     */
     long closesAt() {
         return closesAt;
     }
 
-    /** Closes without any consideration for the peer. */
+    /**
+     * Closes at once and discards unsent bytes.
+     */
     void closeNow() {
         if (!channel.isOpen()) {
             return;

@@ -10,14 +10,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes on their way to one peer: packets of a turn are encoded one behind the other into one
- * buffer, which is written once. There is no buffer while there is nothing to send. Owned by the
- * connection's loop.
- *
- * <p>Where nothing lies between this and the socket, and nothing waits before it, the buffer goes
- * straight to the system, and back to the loop when it was taken whole: that spares the pool's and
- * the pipeline's work, about a tenth of a delivery's cost. Everything else goes through the
- * channel, which knows how to wait for the peer.
+ * The output of one connection. The packets of one loop iteration are encoded into one buffer and written together; an idle connection has no buffer. Owned by the connection's loop.
+ * | <p>On plain TCP with nothing queued, the buffer is written directly to the socket and reused if the socket accepts all of it. That bypasses the pool and the pipeline, about a tenth of a delivery's cost. All other output goes through the channel, which queues it.
  */
 final class OutboundBuffer {
     /** A longer queue is a chain of buffers of this size, so that none has to grow by copying. */
@@ -27,17 +21,21 @@ final class OutboundBuffer {
     private final @Nullable Socket socket;
     private @Nullable ByteBuf buffer;
 
-    /** Where the buffer is borrowed from; null if it is an ordinary one. */
+    /**
+     * The pool that the buffer is borrowed from; null if it was allocated.
+     */
     private @Nullable ScratchBuffers scratchPool;
 
-    /** Size of the next buffer: what recent turns needed. */
+    /**
+     * The size of the next buffer, estimated from recent flushes.
+     */
     private int expected;
 
     /** Whether something was written to the channel and not yet flushed. */
     private boolean unflushed;
 
     /**
-     * @param plainTcp whether bytes need no treatment between here and the socket
+     * @param plainTcp whether neither TLS nor WebSocket lies between this and the socket
      */
     OutboundBuffer(Channel channel, boolean plainTcp) {
         this.channel = channel;
@@ -49,7 +47,9 @@ final class OutboundBuffer {
                         : null;
     }
 
-    /** Where to encode the next packet, whose payload has this many bytes. */
+    /**
+     * Returns the buffer for the next packet, given the size of its payload.
+     */
     ByteBuf bufferFor(ShardLoop loop, int payload) {
         ByteBuf out = buffer;
         if (out == null) {
@@ -79,7 +79,9 @@ final class OutboundBuffer {
                 && payload <= Math.min(CHUNK / 2, buffer.writableBytes());
     }
 
-    /** Sends these bytes behind what was encoded, without copying them. */
+    /**
+     * Queues these bytes after the encoded ones, without copying them.
+     */
     void append(ByteBuf bytes, ShardLoop loop) {
         ByteBuf before = buffer;
         if (before != null) {
@@ -101,9 +103,8 @@ final class OutboundBuffer {
     }
 
     /**
-     * Writes what was encoded.
-     *
-     * @throws IOException if the connection is broken
+     * Writes the encoded bytes.
+     * | @throws IOException if the connection is broken
      */
     void flush(ShardLoop loop) throws IOException {
         ByteBuf out = detach(loop);
@@ -132,12 +133,16 @@ final class OutboundBuffer {
         }
     }
 
-    /** What was encoded since the last flush, from now on the caller's. */
+    /**
+     * Hands the bytes encoded since the last flush to the caller, who must release them.
+     */
     ByteBuf take(ShardLoop loop) {
         return owned(detach(loop));
     }
 
-    /** The same bytes in a buffer that may wait in the channel. */
+    /**
+     * Copies a borrowed buffer, which must not be queued in the channel.
+     */
     private ByteBuf owned(ByteBuf out) {
         if (scratchPool == null) {
             return out;
@@ -166,8 +171,8 @@ final class OutboundBuffer {
         buffer = null;
         int size = out.readableBytes();
         loop.counters().bytesSent.add(size);
-        // Grows at once, shrinks by steps: a small turn between large ones costs no growing. But
-        // what has to wait for the peer shall not wait in buffers that are mostly empty.
+        // Grows at once and shrinks gradually, so that one small flush causes no reallocation.
+        // Buffers queued for a slow reader are sized to their content instead.
         int before = queuedInChannel() > 0 ? 0 : expected - (expected >> 3);
         expected = Math.min(Math.max(size + (size >> 2), before), CHUNK);
         return out;
@@ -177,7 +182,9 @@ final class OutboundBuffer {
         return buffer == null && !unflushed;
     }
 
-    /** Bytes that were not yet given to the system. */
+    /**
+     * The bytes not yet written to the socket.
+     */
     long pending() {
         ByteBuf out = buffer;
         return (out == null ? 0 : out.readableBytes()) + queuedInChannel();
@@ -188,7 +195,9 @@ final class OutboundBuffer {
         return queue == null ? 0 : queue.totalPendingWriteBytes();
     }
 
-    /** The channel is gone. */
+    /**
+     * Frees the buffer after the channel has closed.
+     */
     void release() {
         ByteBuf out = buffer;
         if (out != null) {

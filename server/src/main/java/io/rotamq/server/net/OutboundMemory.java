@@ -4,12 +4,12 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes that wait for peers to read them, on all loops together. Each connection has its own
- * bound; when very many peers do not read, those bounds together are more than there is, and each
- * gets only a little. Touched only when a socket did not take all that it was given.
+ * Counts the unsent bytes of all connections. Each connection has its own bound, but with many slow readers the bounds add up to more than the available memory, so above a soft limit they are all reduced. Updated only when a socket did not accept a whole write. Thread-safe.
  */
 final class OutboundMemory {
-    /** What one connection may have waiting while memory is short. */
+    /**
+     * A connection's bound while the total is above the soft limit.
+     */
     private static final int REDUCED_BOUND = 16 * 1024;
 
     private final long softLimit;
@@ -19,7 +19,9 @@ final class OutboundMemory {
         this.softLimit = softLimit;
     }
 
-    /** A quarter of what there is for buffers outside of the heap. */
+    /**
+     * A soft limit of a quarter of the direct memory.
+     */
     static OutboundMemory ofThisProcess() {
         return new OutboundMemory(PlatformDependent.maxDirectMemory() / 4);
     }
@@ -28,7 +30,9 @@ final class OutboundMemory {
         used.addAndGet(difference);
     }
 
-    /** What is left of a connection's bound. */
+    /**
+     * The bound that currently applies to a connection.
+     */
     int bound(int configured) {
         return used.get() <= softLimit ? configured : Math.min(configured, REDUCED_BOUND);
     }

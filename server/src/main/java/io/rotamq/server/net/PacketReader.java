@@ -11,13 +11,8 @@ import io.rotamq.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream of bytes from one peer, cut into packets: packets need not line up with segments or
- * frames [MQTT-6.0.0-2]. A packet that lies completely in what was read is decoded where it is.
- * Only a cut one is held back, and completed by no more bytes than it lacks, so that what follows
- * it is again decoded in place. What is held grows with what has arrived, never with what was
- * announced.
- *
- * <p>Owned by the connection's loop.
+ * Splits one connection's bytes into packets, which need not align with TCP segments or WebSocket frames [MQTT-6.0.0-2]. Complete packets are decoded in place. A partial packet is buffered and topped up with only the bytes that it lacks, so that the following ones are again decoded in place. The buffer grows with the bytes received, never with the announced length.
+ * | <p>Owned by the connection's loop.
  */
 final class PacketReader {
     private static final int MAX_HEADER_BYTES = 5;
@@ -27,10 +22,14 @@ final class PacketReader {
     private final InboundMemory memory;
     private PacketDecoder decoder;
 
-    /** Bytes that wait for the rest of a packet, or for reading to resume; mostly null. */
+    /**
+     * A partial packet, or input received while reading is paused; usually null.
+     */
     private @Nullable ByteBuf held;
 
-    /** What the held buffer counts in {@link InboundMemory}. */
+    /**
+     * The bytes counted for that buffer in {@link InboundMemory}.
+     */
     private int charged;
 
     PacketReader(
@@ -44,7 +43,9 @@ final class PacketReader {
         this.decoder = new PacketDecoder(limits, topics);
     }
 
-    /** Takes what was read; the caller keeps the buffer. */
+    /**
+     * Decodes newly read bytes. The caller releases the buffer.
+     */
     void read(ByteBuf in, ConnectionHandler handler) throws MqttException {
         while (held != null && in.isReadable() && handler.accepts()) {
             complete(held, in, handler);
@@ -71,7 +72,9 @@ final class PacketReader {
         return decoder.isBridge();
     }
 
-    /** Whether it holds so much that it counts. */
+    /**
+     * Whether the buffer is large enough to be counted.
+     */
     boolean isHolding() {
         return charged > 0;
     }
@@ -101,11 +104,13 @@ final class PacketReader {
             handler.receive(packet);
         } while (handler.accepts());
         if (handler.repeatsConnect()) {
-            in.readerIndex(start); // another decoder begins with the CONNECT again
+            in.readerIndex(start); // the next decoder reads the CONNECT again
         }
     }
 
-    /** How many bytes are needed until the decoder can say more; at least 1. */
+    /**
+     * The bytes needed before the decoder can make progress; at least 1.
+     */
     private static int missing(ByteBuf partial) {
         return Math.max(1, shortfall(partial));
     }
@@ -135,7 +140,9 @@ final class PacketReader {
         held.writeBytes(in);
     }
 
-    /** Decodes what was held while the connection was not reading. */
+    /**
+     * Decodes the input that was buffered while reading was paused.
+     */
     void resume(ConnectionHandler handler) throws MqttException {
         ByteBuf buffered = held;
         if (buffered == null) {
@@ -145,7 +152,7 @@ final class PacketReader {
         if (!buffered.isReadable()) {
             release();
         } else if (handler.accepts() && buffered.readerIndex() > 0) {
-            // The beginning of a packet alone is left: do not keep the large buffer for it.
+            // Only a partial packet is left, which does not need the large buffer.
             held = null;
             hold(buffered);
             buffered.release();
@@ -153,20 +160,23 @@ final class PacketReader {
         }
     }
 
-    /** Whether anything has arrived after the CONNECT that is held back. */
+    /**
+     * Whether more bytes follow the buffered CONNECT.
+     */
     boolean hasBytesAfterConnect() {
         ByteBuf buffered = held;
         return buffered != null && shortfall(buffered) < 0;
     }
 
-    /** Begins again with the CONNECT, which was held back. */
+    /**
+     * Resets the decoder, so that it reads the buffered CONNECT again.
+     */
     void rewind(TopicNames topics) {
         decoder = new PacketDecoder(limits, topics);
     }
 
     /**
-     * Goes on with another loop's names: a new decoder sees the CONNECT once more, then the handler
-     * receives it. If it moves on at once, the next decoder begins with the CONNECT again.
+     * Continues on another loop, with its topic cache: a new decoder reads the buffered CONNECT, and the handler receives it. If the connection moves again at once, the CONNECT stays buffered.
      */
     void replayConnect(TopicNames topics, Connect connect, ConnectionHandler handler)
             throws MqttException {
@@ -184,13 +194,17 @@ final class PacketReader {
         }
     }
 
-    /** The connection is gone. */
+    /**
+     * Called when the connection has closed.
+     */
     void close() {
         decoder.close();
         release();
     }
 
-    /** Frees what is held; nothing more will be decoded from it. */
+    /**
+     * Frees the buffer and discards its bytes.
+     */
     void release() {
         ByteBuf last = held;
         if (last != null) {

@@ -10,13 +10,8 @@ import io.netty.util.UncheckedBooleanSupplier;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * One read buffer for each loop instead of one for each read. Packets are decoded in place, and
- * what is left of a cut packet is copied out, so the buffer is free again when a read event ends;
- * should somebody hold on to it, the loop takes a new one. Reads are as large as the system has
- * data, an idle connection owns no guess and no buffer, and one read for each readiness keeps loops
- * fair.
- *
- * <p>Only for connections without TLS: its handler keeps cut records, and so would keep buffers.
+ * One read buffer per loop instead of one per read. Packets are decoded in place and a partial packet is copied out, so the buffer is free after each read; if a handler retains it, the loop allocates another. Idle connections hold no buffer, and one read per readiness event keeps the loop fair.
+ * | <p>Not for TLS connections, whose handler retains the buffers of partial records.
  */
 final class ReadBuffers implements RecvByteBufAllocator {
     static final int SIZE = 64 * 1024;
@@ -84,7 +79,9 @@ final class ReadBuffers implements RecvByteBufAllocator {
         }
     }
 
-    /** Reads once for each readiness; epoll tells again if there is more. */
+    /**
+     * Reads once per readiness event; epoll reports again if more data is waiting.
+     */
     private static final class OneRead implements ExtendedHandle {
         private int attempted;
         private int last;

@@ -14,14 +14,13 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event loop with the shard it owns and what its connections share. Everything but {@link
- * #wake()} happens on the loop's thread.
- *
- * <p>Output is flushed by one task for each turn of the loop, after the sockets were read and the
- * mailbox was drained: a connection is written once however many messages the turn brought it.
+ * One event loop, with its shard and the buffers that its connections share. Everything but {@link #wake()} runs on the loop's thread.
+ * | <p>Output is flushed by one task per turn (iteration) of the loop, after the sockets are read and the mailbox is drained, so a connection is written once however many messages it got.
  */
 final class ShardLoop {
-    /** The mailbox's share of a turn. */
+    /**
+     * How long one turn may spend on the mailbox.
+     */
     private static final long DRAIN_NANOS = 5_000_000;
 
     private static final int SPARES = 256;
@@ -54,10 +53,14 @@ final class ShardLoop {
     private byte @Nullable [] sharedPayload;
     private ByteBuf sharedCopy = Unpooled.EMPTY_BUFFER;
 
-    /** Connections on their way out, in the order of their deadlines, which are equally far. */
+    /**
+     * Closing connections, in deadline order because all have the same timeout.
+     */
     private final ArrayDeque<MqttConnection> closing = new ArrayDeque<>();
 
-    /** Connections whose peers have not read all that they were sent. */
+    /**
+     * Connections with unsent bytes.
+     */
     private final List<MqttConnection> backlogged = new ArrayList<>();
 
     /** Connections not read because another shard's mailbox is full. */
@@ -109,14 +112,15 @@ final class ShardLoop {
         return loops.outboundMemory();
     }
 
-    /** The peer did not take all: to be looked at until it has. */
+    /**
+     * Polls the connection on each tick until its pending bytes are sent.
+     */
     void watch(MqttConnection connection) {
         backlogged.add(connection);
     }
 
     /**
-     * Makes the loop drain its mailbox soon; any thread. One that has ended drains nothing any
-     * more: what the store commits when it closes, with the clients gone, nobody waits for.
+     * Schedules a drain of the mailbox; any thread. Does nothing after shutdown, when the store may still report commits that no client waits for.
      */
     void wake() {
         try {
@@ -128,7 +132,9 @@ final class ShardLoop {
         }
     }
 
-    /** The mailbox gets its share of a turn, and the rest of it waits for the sockets' share. */
+    /**
+     * Drains the mailbox, and yields to the sockets when its time for this turn is used up.
+     */
     private void run() {
         long now = System.nanoTime();
         if (!drained) {
@@ -142,7 +148,7 @@ final class ShardLoop {
         shard.beginBatch();
         try {
             shard.run();
-        } catch (Throwable failure) { // the edge of the loop
+        } catch (Throwable failure) { // must not reach the event loop
             failures.record("draining the mailbox of shard " + index, failure);
         } finally {
             shard.endBatch();
@@ -155,7 +161,7 @@ final class ShardLoop {
     void tick() {
         try {
             shard.tick();
-        } catch (Throwable failure) { // the edge of the loop
+        } catch (Throwable failure) { // must not reach the event loop
             failures.record("timers of shard " + index, failure);
         }
         resumeReaders();
@@ -168,7 +174,9 @@ final class ShardLoop {
         }
     }
 
-    /** A buffer to encode into; for a small turn one that was just used, and is in the cache. */
+    /**
+     * Returns an output buffer; for small sizes a recently used one, still in the CPU cache.
+     */
     ByteBuf buffer(int size) {
         if (size > SPARE_SIZE) {
             return PooledByteBufAllocator.DEFAULT.directBuffer(size);
@@ -178,7 +186,9 @@ final class ShardLoop {
                 : spares[--spareCount];
     }
 
-    /** Null if a spare buffer is large enough, or the loop is ending. */
+    /**
+     * Null if a spare buffer is large enough, or the loop is stopping.
+     */
     @Nullable ScratchBuffers scratchFor(int size) {
         return size > SPARE_SIZE && !stopping ? scratch : null;
     }
@@ -192,7 +202,9 @@ final class ShardLoop {
         }
     }
 
-    /** Gives back what is kept for later: there is none. */
+    /**
+     * Frees the cached buffers at shutdown.
+     */
     void releaseBuffers() {
         stopping = true;
         scratch.release();
@@ -201,11 +213,13 @@ final class ShardLoop {
         }
     }
 
-    /** A large payload outside of the heap, copied once for all that get it in this turn. */
-    @SuppressWarnings("ReferenceEquality") // the same message, or none that is worth comparing
+    /**
+     * Returns a direct copy of a large payload, shared by all its receivers in this turn.
+     */
+    @SuppressWarnings("ReferenceEquality") // identity is enough to recognise the same message
     ByteBuf shared(byte[] payload) {
         if (payload != sharedPayload) {
-            releaseShared(); // first: there may be no memory for another
+            releaseShared(); // first, to free memory for the next copy
             sharedCopy =
                     PooledByteBufAllocator.DEFAULT.directBuffer(payload.length).writeBytes(payload);
             sharedPayload = payload;
@@ -247,7 +261,7 @@ final class ShardLoop {
         flushScheduled = false;
         drained = false;
         if (!dirty.isEmpty()) {
-            // What flushing itself made room for waits a turn, so that sockets are read between.
+            // Output caused by the flush waits for the next turn, so that sockets are read between.
             executor.execute(flushAfterTurn);
         }
         if (drainAgain) {
@@ -256,25 +270,30 @@ final class ShardLoop {
         }
     }
 
-    /** Cuts the connection off if it is still there at {@link MqttConnection#closesAt()}. */
+    /**
+     * Force-closes the connection if it is still open at {@link MqttConnection#closesAt()}.
+     */
     void closeAtDeadline(MqttConnection connection) {
         closing.add(connection);
     }
 
     /**
-     * Whether another shard has so much to do that nothing more may be read here, for it would only
-     * pile up there.
+     * Whether another shard's mailbox is full, so that this loop must stop reading.
      */
     boolean isCongested() {
         return loops.isCongestedBesides(this);
     }
 
-    /** Whether this shard has more to do than its mailbox should hold; any thread. */
+    /**
+     * Whether this shard's mailbox is above its limit; any thread.
+     */
     boolean isMailboxFull() {
         return shard.isCongested();
     }
 
-    /** The connection stopped reading until {@link #isCongested()} is over. */
+    /**
+     * Resumes the paused connection when {@link #isCongested()} becomes false.
+     */
     void resumeWhenDrained(ConnectionHandler connection) {
         congested.add(connection);
         loops.notePausedReaders();

@@ -18,11 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS context for the next handshake. A thread of its own looks at the files now and then; when
- * their content has changed, new handshakes get a new context, while open connections keep what
- * they have negotiated. Files that are unusable, perhaps because they are being replaced right now,
- * leave the old context in place: that is reported once for each such content, and tried again when
- * it changes.
+ * The TLS context for new handshakes. A background thread polls the files and builds a new context when they change; open connections are not affected. Unusable files, perhaps half replaced, leave the old context in place and are reported once per content.
  */
 final class TlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
@@ -32,7 +28,9 @@ final class TlsContexts {
     private final ScheduledExecutorService watch;
     private volatile SslContext current;
 
-    /** Of the content that was tried last; guarded by this. */
+    /**
+     * The fingerprint of the last content that was tried; guarded by this.
+     */
     private byte[] tried;
 
     private TlsContexts(
@@ -62,7 +60,9 @@ final class TlsContexts {
         return current;
     }
 
-    /** Takes over the files if they have changed. */
+    /**
+     * Reloads the files if they have changed.
+     */
     synchronized void reload() {
         try {
             byte[] content = fingerprint(files);
@@ -73,7 +73,7 @@ final class TlsContexts {
             current = build(files);
             counters.tlsReloads.increment();
             LOG.info("TLS: new connections use the changed {}", files.certificate());
-        } catch (IOException | RuntimeException e) { // would end the watch for good
+        } catch (IOException | RuntimeException e) { // an exception would cancel the polling
             counters.failedTlsReloads.increment();
             LOG.error("TLS: changed files are not usable, the old ones stay: {}", e.getMessage());
         }
@@ -109,7 +109,7 @@ final class TlsContexts {
         Path clientCa = files.clientCa();
         if (files.clients() != TlsFiles.ClientCertificates.NONE) {
             if (clientCa == null) {
-                throw new IOException("TLS: client certificates are wanted, but no authority is");
+                throw new IOException("TLS: client certificates need CA certificates: set tls.client-ca");
             }
             builder.trustManager(PemFiles.certificates(clientCa));
         }

@@ -6,15 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What TLS is made of.
- *
- * @param certificate PEM file with the server's certificate, followed by its chain
+ * The TLS settings of the listeners.
+ * | @param certificate PEM file with the server's certificate, followed by its chain
  * @param privateKey PEM file with its key in PKCS#8
  * @param password of an encrypted key
- * @param clientCa PEM file with the authorities that sign clients
- * @param clients whether clients show a certificate; {@code clientCa} is needed if they can
+ * @param clientCa PEM file with the CA certificates that client certificates must chain to
+ * @param clients whether clients present a certificate; unless {@code NONE}, needs {@code clientCa}
  * @param versions for example {@code TLSv1.3}
- * @param reloadInterval how often to look whether a file has changed; zero: never
+ * @param reloadInterval how often to poll the files; zero: never
  */
 public record TlsFiles(
         Path certificate,

@@ -12,8 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 
 /**
- * The way to the operating system's sockets: epoll where the native library loads, which saves
- * about a third of the system calls' overhead, else the Java platform's own.
+ * The socket implementation: epoll where the native library loads, which saves about a third of the system call overhead, otherwise NIO.
  */
 record Transport(
         String name,

@@ -3,8 +3,7 @@ package io.rotamq.server.net;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What the transport counts. Added to by every loop, at most once for a read or a flush, never for
- * a message; read by anybody.
+ * The transport's counters. Updated at most once per read or flush, never per message. Thread-safe.
  */
 public final class TransportCounters {
     final LongAdder accepted = new LongAdder();
@@ -52,7 +51,9 @@ public final class TransportCounters {
         return forcedCloses.sum();
     }
 
-    /** Programming errors that cost one connection, see the log. */
+    /**
+     * Unexpected exceptions that closed one connection; see the log.
+     */
     public long containedFailures() {
         return containedFailures.sum();
     }
@@ -77,12 +78,16 @@ public final class TransportCounters {
         return moves.sum();
     }
 
-    /** Times that a connection was not read because another shard had too much to do. */
+    /**
+     * Times that reading was paused because another shard's mailbox was full.
+     */
     public long congestionPauses() {
         return congestionPauses.sum();
     }
 
-    /** Times that changed certificate files were taken over. */
+    /**
+     * Times that changed certificate files were reloaded.
+     */
     public long tlsReloads() {
         return tlsReloads.sum();
     }

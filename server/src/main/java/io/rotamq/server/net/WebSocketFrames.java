@@ -8,11 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.rotamq.core.port.EventType;
 
 /**
- * A WebSocket as a stream of bytes, after the upgrade (RFC 6455, section 5). Incoming payloads are
- * unmasked where they lie and passed on as they come, whatever the borders of frames, so that an
- * announced length never costs memory. Outgoing buffers become binary frames [MQTT-6.0.0-1]. Pings
- * are answered here and nothing that MQTT hears of. The end of the WebSocket, orderly or not, is
- * the end of input for MQTT. Owned by the connection's loop.
+ * Presents a WebSocket as a byte stream, after the upgrade (RFC 6455, section 5). Incoming payloads are unmasked in place and passed on as they arrive, across frame boundaries, so an announced length allocates nothing. Outgoing buffers become binary frames [MQTT-6.0.0-1]. Pings are answered here. The end of the WebSocket, orderly or not, is the end of input for MQTT. Owned by the connection's loop.
  */
 final class WebSocketFrames extends ChannelDuplexHandler {
     private static final int CONTINUATION = 0x0;
@@ -40,7 +36,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private final byte[] header = new byte[LONGEST_HEADER];
     private int headerLength;
 
-    /** The payload of the control frame under way. */
+    /**
+     * The payload of the control frame being read.
+     */
     private byte[] control = {};
 
     private int opcode;
@@ -48,7 +46,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private int mask;
     private boolean inMessage;
 
-    /** With which code to close. */
+    /**
+     * The status code for the close frame.
+     */
     private int closeCode = NORMAL_CLOSURE;
 
     private boolean inputEnded;
@@ -132,7 +132,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         return value;
     }
 
-    /** The code to close with if this frame may not come here and now. */
+    /**
+     * The close code if this frame is not allowed at this point.
+     */
     private int check() {
         boolean masked = (header[1] & MASKED) != 0;
         boolean last = (header[0] & FIN) != 0;
@@ -182,7 +184,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         if (opcode == CLOSE) {
             end(context, NORMAL_CLOSURE);
         } else if (opcode == PING && context.channel().isWritable()) {
-            // A peer that asks and does not read gets no answer: RFC 6455, 5.5.3 lets us skip some.
+            // A peer that pings without reading gets no pong: RFC 6455, 5.5.3 allows skipping.
             context.writeAndFlush(frame(context, PONG, payload), context.voidPromise());
         }
     }

@@ -29,9 +29,7 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the HTTP request that opens a WebSocket (RFC 6455, section 4.2) with the subprotocol
- * {@code mqtt} [MQTT-6.0.0-3], then leaves the pipeline together with all that speaks HTTP. Any
- * other request is refused and the connection closed. The time-out of CONNECT covers it.
+ * Answers the HTTP request that opens a WebSocket (RFC 6455, section 4.2) with the subprotocol {@code mqtt} [MQTT-6.0.0-3], then removes the HTTP handlers from the pipeline. Any other request is refused and the connection closed. The CONNECT timeout covers the upgrade.
  */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest> {
     static final String SUBPROTOCOL = "mqtt";
@@ -117,7 +115,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
                 .set(SEC_WEBSOCKET_ACCEPT, answer(key))
                 .set(SEC_WEBSOCKET_PROTOCOL, subprotocol);
         context.writeAndFlush(response, context.voidPromise());
-        // Frames that came with the request leave the codec after this, and meet their decoder.
+        // Removing the codec passes frames that came with the request to the frame decoder.
         ChannelPipeline pipeline = context.pipeline();
         pipeline.remove(HttpObjectAggregator.class);
         pipeline.replace(HttpServerCodec.class, null, new WebSocketFrames(counters));

@@ -1,6 +1,5 @@
 /**
- * Listeners and connections on Netty: bytes in and out of the core, TLS, WebSocket, limits and
- * time-outs.
+ * Listeners and connections on Netty: framing, TLS, WebSocket, limits and timeouts.
  */
 @NullMarked
 package io.rotamq.server.net;

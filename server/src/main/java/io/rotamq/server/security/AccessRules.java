@@ -15,10 +15,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code security.acl}: the first that applies decides; what none allows is denied.
- * What they mean for one client is worked out once and kept while there is room.
- *
- * <p>Any loop. Two loops that work out the same thing at once waste a little time, no more.
+ * The rules of {@code security.acl}: the first match decides, and the default is to deny. Each client's rules are resolved once and cached.
+ * | <p>Thread-safe. Two loops may resolve the same client at once, which is harmless.
  */
 final class AccessRules implements Authorizer {
 

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the rules mean for one client: placeholders filled in, and only those that concern it. */
+/**
+ * The ACL rules that apply to one client, with the placeholders filled in.
+ */
 final class ClientRules {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
     private static final int MAX_CACHED_TOPIC_BYTES = 256;
@@ -146,7 +148,9 @@ final class ClientRules {
                 : !rule.anonymous() && rule.user().matches(user);
     }
 
-    /** The topics that a rule means for the client. */
+    /**
+     * A rule's topic filter for this client.
+     */
     private static List<String> topics(AclRule rule, Identity client) {
         String topic = rule.topic();
         boolean ofUser = topic.contains("%u");
@@ -176,8 +180,7 @@ final class ClientRules {
     }
 
     /**
-     * A name that would add levels or wildcards to the topic could reach the topics of others. A
-     * rule that allows is void for it, and one that denies denies everything.
+     * A name that would add levels or wildcards to the topic could reach other clients' topics. For such a name, an allowing rule matches nothing and a denying rule matches everything.
      */
     private static boolean isOneLevel(@Nullable String name) {
         return name != null
@@ -185,7 +188,9 @@ final class ClientRules {
                 && name.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
     }
 
-    /** In one pass, so that a name that contains a placeholder stays what it is. */
+    /**
+     * Substitutes in one pass, so that a placeholder inside a name stays literal.
+     */
     private static String fill(String topic, String user, String client) {
         StringBuilder filled = new StringBuilder();
         for (int i = 0; i < topic.length(); i++) {

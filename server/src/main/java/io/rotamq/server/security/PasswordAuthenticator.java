@@ -8,8 +8,7 @@ import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts users whose password was verified, and others as far as the configuration says. It only
- * looks at what is known and so does not hold up the loop: {@link PasswordChecks} come first.
+ * Accepts users with a verified password, and anonymous clients if configured. It reads only cached results, so it never blocks the loop: {@link PasswordChecks} run first.
  */
 final class PasswordAuthenticator implements Authenticator {
     private static final Result NO_STRANGERS =
@@ -25,11 +24,10 @@ final class PasswordAuthenticator implements Authenticator {
     private final boolean certificateLogin;
 
     /**
-     * An authenticator.
-     *
-     * @param users null: there are none, and a user name is a claim that nothing rests on
-     * @param acceptsAnonymous whether a client needs no user name
-     * @param certificateLogin whether one with a verified certificate needs none anyway
+     * Creates the authenticator.
+     * | @param users null without a users file; user names are then unverified
+     * @param acceptsAnonymous whether a client may connect without a user name
+     * @param certificateLogin whether a verified client certificate replaces the user name
      */
     PasswordAuthenticator(
             @Nullable Users users, boolean acceptsAnonymous, boolean certificateLogin) {

@@ -9,14 +9,13 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a password: {@code pbkdf2-sha512:iterations:salt:hash}, salt and hash in Base64.
- * To compute it takes a fraction of a second, on purpose.
+ * A stored password: {@code pbkdf2-sha512:iterations:salt:hash}, with salt and hash in Base64. Computing it is deliberately slow.
  */
 record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredPassword {
     static final String SCHEME = "pbkdf2-sha512";
 
     /**
-     * Enough to make guessing costly, and little enough for thousands of devices after a restart.
+     * Makes guessing costly, yet lets thousands of devices log in after a restart.
      */
     static final int ITERATIONS = 100_000;
 
@@ -24,14 +23,18 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredP
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
 
-    /** A new hash with a salt of its own. */
+    /**
+     * Hashes with a random salt.
+     */
     static PasswordHash of(byte[] password, int iterations) {
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
         return new PasswordHash(iterations, salt, derive(password, salt, iterations));
     }
 
-    /** Reads the text of a hash; null if it is none. */
+    /**
+     * Parses a hash; null if it is malformed.
+     */
     static @Nullable PasswordHash parse(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != 4 || !parts[0].equals(SCHEME)) {
@@ -68,7 +71,9 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredP
                 base64.encodeToString(hash));
     }
 
-    /** The platform takes characters; Latin-1 gives each byte one, so that any password works. */
+    /**
+     * The JDK's API takes characters; Latin-1 maps each byte to one, so any password works.
+     */
     private static byte[] derive(byte[] password, byte[] salt, int iterations) {
         char[] characters = new char[password.length];
         for (int i = 0; i < password.length; i++) {

@@ -10,9 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the configuration says about who may do what, in the form that the broker asks for.
- *
- * @param precheck to be run before the authenticator is asked
+ * The authenticator and authorizer built from the configuration.
+ * | @param precheck runs before the authenticator is called
  */
 public record Security(
         Authenticator authenticator, Authorizer authorizer, ConnectPrecheck precheck) {

@@ -26,9 +26,9 @@ class SlowReaderTest {
     void dropsForTheReaderThatStoppedAndServesTheOther() throws Exception {
         try (Rig rig = Rig.start()) {
             String topic = Fresh.topic();
-            RawClient deaf = smallSocket(rig);
-            deaf.connect(ConnectPacket.v5(Fresh.id()));
-            deaf.subscribe(topic, 0);
+            RawClient slowReader = smallSocket(rig);
+            slowReader.connect(ConnectPacket.v5(Fresh.id()));
+            slowReader.subscribe(topic, 0);
             RawClient reader = rig.client();
             reader.subscribe(topic, 0);
             RawClient publisher = rig.client();
@@ -39,7 +39,7 @@ class SlowReaderTest {
                 assertThat(reader.delivery().payload()).hasSize(payload.length);
                 assertThat(++sent).isLessThan(10_000);
             }
-            assertThat(deaf.delivery().payload()).hasSize(payload.length);
+            assertThat(slowReader.delivery().payload()).hasSize(payload.length);
         }
     }
 
@@ -51,9 +51,9 @@ class SlowReaderTest {
             long others = Long.MAX_VALUE / 2;
             all.add(others);
             String topic = Fresh.topic();
-            RawClient deaf = smallSocket(rig);
-            deaf.connect(ConnectPacket.v5(Fresh.id()));
-            deaf.subscribe(topic, 0);
+            RawClient slowReader = smallSocket(rig);
+            slowReader.connect(ConnectPacket.v5(Fresh.id()));
+            slowReader.subscribe(topic, 0);
             RawClient publisher = rig.client();
             byte[] payload = new byte[1_000];
             while (all.used() == others || rig.node.dropped(DropReason.SLOW_READER) == 0) {
@@ -63,12 +63,12 @@ class SlowReaderTest {
             // The others have read, and so does this one: all that waits for it is gone.
             all.add(-others);
             while (all.used() > 0) {
-                deaf.poll(Duration.ofMillis(100));
+                slowReader.poll(Duration.ofMillis(100));
             }
             publisher.send(PublishPacket.of(topic, "last"));
-            String text = deaf.delivery().text();
+            String text = slowReader.delivery().text();
             while (!text.equals("last")) {
-                text = deaf.delivery().text();
+                text = slowReader.delivery().text();
             }
         }
     }
@@ -146,9 +146,9 @@ class SlowReaderTest {
         try (Rig rig = Rig.start()) {
             String topic = Fresh.topic();
             String id = Fresh.id();
-            RawClient deaf = smallSocket(rig);
-            deaf.connect(ConnectPacket.v5(id));
-            deaf.subscribe(topic, 0);
+            RawClient slowReader = smallSocket(rig);
+            slowReader.connect(ConnectPacket.v5(id));
+            slowReader.subscribe(topic, 0);
             RawClient publisher = rig.client();
             byte[] payload = new byte[10_000];
             while (rig.node.dropped(DropReason.SLOW_READER)

@@ -27,7 +27,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Asks a running broker at its admin port. */
+/**
+ * The HTTP client for a running broker's admin port.
+ */
 final class AdminClient implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -54,9 +56,7 @@ final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * The broker did not do what it was asked for. Stackless.
-     *
-     * <p>{@link #status()} is that of the process.
+     * A request failed. Stackless; {@link #status()} is the exit status.
      */
     static final class Failed extends Exception {
         private static final long serialVersionUID = 1L;

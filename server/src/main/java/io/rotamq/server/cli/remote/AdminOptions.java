@@ -53,7 +53,9 @@ final class AdminOptions {
             description = "PEM certificates to trust for an https URL.")
     private @Nullable Path caFile;
 
-    /** The address is given in a way that leads nowhere; the message is for the operator. */
+    /**
+     * The address is invalid; the message is for the operator.
+     */
     static final class BadAddress extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -99,7 +101,9 @@ final class AdminOptions {
         return context;
     }
 
-    /** The base of all requests, without a slash at its end. */
+    /**
+     * The base URL, without a trailing slash.
+     */
     URI base(Map<String, String> environment) throws BadAddress {
         if (url != null) {
             return parse(url);
@@ -116,7 +120,7 @@ final class AdminOptions {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // The same complaint.
+            // Reported as an invalid address.
         }
         throw new BadAddress("--admin: \"" + text + "\" is not a URL like " + DEFAULT);
     }
@@ -149,7 +153,9 @@ final class AdminOptions {
         }
     }
 
-    /** All addresses of a machine are reached by one of them. */
+    /**
+     * Replaces a wildcard address, which cannot be connected to, with loopback.
+     */
     private static String reachable(String host) {
         return switch (host) {
             case "0.0.0.0" -> "127.0.0.1";

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** The answers of the broker about share groups, for people. */
+/**
+ * Prints the API's share groups as tables.
+ */
 final class GroupTables {
     private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
 
@@ -132,7 +134,9 @@ final class GroupTables {
         table.print(out);
     }
 
-    /** What was done, and about how many groups. */
+    /**
+     * Prints the action and the number of groups that it affected.
+     */
     static void changed(String done, JsonNode answer, PrintWriter out) {
         String share = text(answer, "share");
         String filter = text(answer, "filter");

@@ -5,7 +5,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
-/** Takes back what was set while the broker ran. */
+/**
+ * Removes a rule that was set at run time.
+ */
 @Command(
         name = "reset",
         description = {

@@ -13,8 +13,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sets a rule of a running broker. The broker alone judges the values: it may be of another version
- * than this program.
+ * Sets a rule of a running broker. Only the broker validates the values, because its version may differ from this program's.
  */
 @Command(
         name = "set",

@@ -1,6 +1,8 @@
 package io.rotamq.server.cli.terminal;
 
-/** What the process tells who called it. */
+/**
+ * The exit statuses of all commands.
+ */
 public final class ExitStatus {
     public static final int OK = 0;
 

@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Rows for people, in columns as wide as they have to be. What clients chose, such as their
- * identifiers, is printed without control characters, which a terminal would obey.
+ * A text table with aligned columns. Control characters are escaped, because client-supplied text such as an identifier could otherwise control the terminal.
  */
 public final class Table {
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
