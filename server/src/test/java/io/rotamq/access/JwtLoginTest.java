@@ -225,6 +225,26 @@ class JwtLoginTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"%s,\n", ",%s", "%s,\n// %s\n", "%s\n# %s\n", "%s /* , %s */"})
+    void aKeyThatIsDeletedOrCommentedOutByHandIsRemoved(String entries) throws Exception {
+        RawClient revoked = login(sign(ec, "ES256", NORTH));
+
+        writeEntries(entries.formatted(rsa.toPublicJWK(), ec.toPublicJWK()));
+
+        revoked.expectDisconnect(0x87);
+        login(sign(rsa, "RS256", NORTH));
+    }
+
+    @Test
+    void aSyntaxErrorIsReportedByLineWithoutTheKey() throws Exception {
+        writeEntries("\n{\"kty\": \"oct\", \"k\": sesame}");
+
+        assertThat(Cli.run("config", "check", file(JWT).toString()).err())
+                .contains("jwks.json", "line 2")
+                .doesNotContain("sesame");
+    }
+
     @Test
     void anEmptyKeySetRemovesEveryKey() throws Exception {
         RawClient revoked = login(sign(ec, "ES256", NORTH));

@@ -2,7 +2,6 @@ package io.rotamq.server.security;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.util.JSONObjectUtils;
 import io.rotamq.server.config.settings.JwtSettings;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
@@ -11,6 +10,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The contents of a JWKS file. Each key is read on its own, and an unusable one is skipped (RFC
@@ -19,6 +23,17 @@ import java.util.Map;
  * @param skipped one message for each unusable key, which names it and the cause
  */
 record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
+    /** Also accepts what removing a key by hand leaves behind: a spare comma or a comment. */
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(
+                            JsonReadFeature.ALLOW_TRAILING_COMMA,
+                            JsonReadFeature.ALLOW_MISSING_VALUES,
+                            JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                            JsonReadFeature.ALLOW_YAML_COMMENTS)
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .build();
+
     static final JwtKeySet EMPTY = new JwtKeySet(List.of(), List.of());
 
     /**
@@ -29,7 +44,7 @@ record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
     static JwtKeySet parse(String json, JwtSettings settings) throws IOException {
         List<JwtKey> keys = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
-        List<Object> entries = entries(json, settings);
+        List<?> entries = entries(json, settings);
         for (int i = 0; i < entries.size(); i++) {
             Object entry = entries.get(i);
             try {
@@ -50,18 +65,20 @@ record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
         return keys.isEmpty() && !skipped.isEmpty();
     }
 
-    private static List<Object> entries(String json, JwtSettings settings) throws IOException {
+    private static List<?> entries(String json, JwtSettings settings) throws IOException {
         String problem = settings.jwksFile() + ": not a JSON Web Key Set: ";
-        List<Object> entries;
         try {
-            entries = JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(json), "keys");
-        } catch (ParseException | RuntimeException e) { // Nimbus throws both on malformed input
-            throw new IOException(problem + e.getMessage(), e);
+            if (JSON.readValue(json, Object.class) instanceof Map<?, ?> set
+                    && set.get("keys") instanceof List<?> entries) {
+                return entries;
+            }
+        } catch (JacksonException e) {
+            // Jackson's message quotes the input, which may be a secret key.
+            TokenStreamLocation at = e.getLocation();
+            String line = at == null || at.getLineNr() < 1 ? "" : " in line " + at.getLineNr();
+            throw new IOException(problem + "invalid or incomplete JSON" + line);
         }
-        if (entries == null) {
-            throw new IOException(problem + "it must have the form {\"keys\": [...]}");
-        }
-        return entries;
+        throw new IOException(problem + "it must have the form {\"keys\": [...]}");
     }
 
     private static JWK toJwk(Object entry) throws ParseException {
