@@ -2,6 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
@@ -14,11 +15,14 @@ import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +53,9 @@ class ClusterCommandTest {
 
     @AfterEach
     void stop() {
-        server.stop();
+        if (server != null) {
+            server.stop();
+        }
     }
 
     private static Membership.Peer peer(String name, boolean beyond) {
@@ -74,6 +80,10 @@ class ClusterCommandTest {
     }
 
     private int status() {
+        return status(server.port());
+    }
+
+    private int status(int port) {
         Surroundings surroundings =
                 new Surroundings(
                         Map.of(),
@@ -84,14 +94,14 @@ class ClusterCommandTest {
         RemoteCommands.byName(surroundings)
                 .values()
                 .forEach(each -> root.addSubcommand(each.get()));
-        return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + server.port());
+        return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + port);
     }
 
     @Test
-    void saysThatABrokerIsAlone() throws IOException {
+    void saysThatABrokerIsStandalone() throws IOException {
         serve(Membership.STANDALONE);
         assertThat(status()).isZero();
-        assertThat(out.toString()).contains("alone");
+        assertThat(out.toString()).contains("standalone");
     }
 
     @Test
@@ -100,8 +110,38 @@ class ClusterCommandTest {
         assertThat(status()).isZero();
         assertThat(out.toString())
                 .contains("degraded: plain subscribers at N66 get nothing")
+                .containsPattern("records +3 from other nodes, 4 from this node\n")
                 .containsPattern("N2 +N2:7883 +1.0 +yes +up +closed")
                 .containsPattern("N66 +N66:7883 +1.0 +yes +up, groups only +closed");
+    }
+
+    @Test
+    void namesDamagedReplicasAndUnconfirmedRecords() throws IOException {
+        byte[] answer =
+                """
+                {"enabled": true, "facts-of-others": 7, "facts-announced": 3, "facts-not-held": 2,
+                 "replication": {"set-aside": ["slot-1", "node-a"]}}
+                """
+                        .getBytes(StandardCharsets.UTF_8);
+        HttpServer fake =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        fake.createContext(
+                "/cluster",
+                exchange -> {
+                    exchange.getResponseHeaders().add("Content-Type", "application/json");
+                    exchange.sendResponseHeaders(200, answer.length);
+                    exchange.getResponseBody().write(answer);
+                    exchange.close();
+                });
+        fake.start();
+        try {
+            assertThat(status(fake.getAddress().getPort())).isZero();
+        } finally {
+            fake.stop(0);
+        }
+        assertThat(out.toString())
+                .contains("3 from this node, 2 not yet confirmed by etcd")
+                .containsPattern("damaged +slot-1, node-a: rebuilt; check the disk");
     }
 
     @Test

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** Looks at the cluster that a running broker is in. */
+/** {@code rotamq cluster}. */
 @Command(name = "cluster", description = "Shows the cluster of a running broker, or drains a node.")
 final class ClusterCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -139,14 +139,14 @@ final class ClusterCommand implements Callable<Integer> {
 
     private static void show(JsonNode status, PrintWriter out) {
         if (!status.path("enabled").asBoolean(false)) {
-            out.println("The broker is alone: cluster.enabled is false");
+            out.println("The broker is standalone: cluster.enabled is false");
             return;
         }
         String problem = text(status, "problem");
         JsonNode etcd = status.path("etcd");
-        Table facts = new Table("NODE", text(status, "node"));
-        facts.add("state", problem.isEmpty() ? "serving" : "degraded: " + problem);
-        facts.add(
+        Table summary = new Table("NODE", text(status, "node"));
+        summary.add("state", problem.isEmpty() ? "serving" : "degraded: " + problem);
+        summary.add(
                 "etcd",
                 (etcd.path("serving").asBoolean(false) ? "serving" : "unreachable")
                         + ", revision "
@@ -158,21 +158,31 @@ final class ClusterCommand implements Callable<Integer> {
                         + " requests, "
                         + text(etcd, "leases-lost")
                         + " leases lost");
-        facts.add(
-                "index",
-                text(status, "facts-of-others")
-                        + " facts of others, "
-                        + text(status, "facts-announced")
-                        + " announced, "
-                        + text(status, "facts-not-held")
-                        + " not held");
-        facts.add("sessions", text(status, "session-owners") + " with a known owner");
-        facts.print(out);
+        summary.add("records", records(status));
+        summary.add("sessions", text(status, "session-owners") + " with a known owner");
+        JsonNode damaged = status.path("replication").path("set-aside");
+        if (!damaged.isEmpty()) {
+            summary.add(
+                    "damaged",
+                    String.join(", ", damaged.valueStream().map(JsonNode::asString).toList())
+                            + ": rebuilt; check the disk, then empty replication/damaged in the"
+                            + " data directory");
+        }
+        summary.print(out);
         out.println();
         peers(status.path("peers"), out);
         if (status.has("replication")) {
             replication(status.path("replication"), out);
         }
+    }
+
+    private static String records(JsonNode status) {
+        long unconfirmed = status.path("facts-not-held").asLong(0);
+        return "%s from other nodes, %s from this node%s"
+                .formatted(
+                        text(status, "facts-of-others"),
+                        text(status, "facts-announced"),
+                        unconfirmed > 0 ? ", " + unconfirmed + " not yet confirmed by etcd" : "");
     }
 
     private static void replication(JsonNode replication, PrintWriter out) {
