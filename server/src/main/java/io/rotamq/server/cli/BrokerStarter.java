@@ -4,15 +4,14 @@ import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
 import io.rotamq.server.config.settings.Configuration;
 
-/**
- * Starts a broker; tests substitute a fake.
- */
+/** Starts a broker; tests substitute a fake. */
 @FunctionalInterface
 public interface BrokerStarter {
 
     /**
      * Returns when the broker accepts connections on all its listeners.
-     * | @throws StartException when it cannot start; its resources are released
+     *
+     * @throws StartException when it cannot start; its resources are released
      */
     RunningBroker start(Configuration configuration) throws StartException;
 }

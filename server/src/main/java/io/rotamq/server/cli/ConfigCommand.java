@@ -21,9 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Inspects the configuration without starting a broker.
- */
+/** Inspects the configuration without starting a broker. */
 @Command(name = "config", description = "Checks or shows the configuration.")
 final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -45,7 +43,7 @@ final class ConfigCommand implements Callable<Integer> {
     /** Says whether the broker would start with a file. */
     @Command(
             name = "check",
-            description = "Checks a configuration file; the environment plays no part.")
+            description = "Checks a configuration file, ignoring environment variables.")
     static final class Check implements Callable<Integer> {
         private final Surroundings surroundings;
 
@@ -57,7 +55,7 @@ final class ConfigCommand implements Callable<Integer> {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description = "The same, as start takes it.")
+                description = "The configuration file, as an option.")
         private @Nullable Path option;
 
         Check(Surroundings surroundings) {
@@ -85,9 +83,7 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * Shows the settings that {@code start} would use with the same options.
-     */
+    /** Shows the settings that {@code start} would use with the same options. */
     @Command(
             name = "show",
             description = {

@@ -12,9 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options that select a configuration.
- */
+/** The options that select a configuration. */
 final class ConfigurationOptions {
     @Option(
             names = {"-c", "--config"},

@@ -29,9 +29,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * The command {@code rotamq}: runs a subcommand and exits with its status.
- */
+/** The command {@code rotamq}: runs a subcommand and exits with its status. */
 @Command(
         name = "rotamq",
         description = "An MQTT broker that shares one stream of messages over many workers.",
@@ -75,9 +73,7 @@ public final class Main implements Callable<Integer> {
         this.stopSignal = stopSignal;
     }
 
-    /**
-     * Runs the command and ends the process with its exit status.
-     */
+    /** Runs the command and ends the process with its exit status. */
     public void runAndExit(String... arguments) {
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "passwd",
         description = {
-            "Adds a user to a file of users, or gives one another password.",
+            "Adds a user to a users file, or changes a user's password.",
             "The password is asked for on a terminal, and else read from the first line of standard"
                     + " input."
         })
@@ -26,7 +26,7 @@ final class PasswdCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "The file of users; made if needed.")
+            description = "The users file; created if needed.")
     private Path file = Path.of("users");
 
     @Parameters(index = "1", paramLabel = "USER", description = "The name of the user.")

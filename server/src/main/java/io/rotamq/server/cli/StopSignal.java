@@ -5,29 +5,25 @@ import io.rotamq.server.reload.HangupSignal;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Delivers stop signals to a running command, and ends the process.
- */
+/** Delivers stop signals to a running command, and ends the process. */
 interface StopSignal {
 
-    /**
-     * From now on a stop signal completes {@link #await} instead of ending the process.
-     */
+    /** From now on a stop signal completes {@link #await} instead of ending the process. */
     void arm();
 
     /** From now on SIGHUP runs the action instead of ending the process. */
     default void onHangup(Runnable action) {}
 
-    /**
-     * Waits for a stop signal.
-     */
+    /** Waits for a stop signal. */
     void await() throws InterruptedException;
 
     /** Ends the process with that status. */
     void exit(int status);
 
     /**
-     * SIGTERM and SIGINT. The JVM would run its shutdown hooks and then exit with the signal's status. An orderly stop is no failure, so the hook waits for the main thread and exits with the status that it returns.
+     * SIGTERM and SIGINT. The JVM would run its shutdown hooks and then exit with the signal's
+     * status. An orderly stop is no failure, so the hook waits for the main thread and exits with
+     * the status that it returns.
      */
     final class ProcessSignals implements StopSignal {
         /**

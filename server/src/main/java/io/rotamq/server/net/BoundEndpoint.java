@@ -2,6 +2,7 @@ package io.rotamq.server.net;
 
 /**
  * The address that a listener is bound to.
+ *
  * @param name of the {@link Endpoint}
  * @param host as configured
  * @param port the actual one, never 0

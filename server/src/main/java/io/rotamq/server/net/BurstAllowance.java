@@ -23,9 +23,7 @@ final class BurstAllowance {
         this.startedAt = nanos;
     }
 
-    /**
-     * Whether another message may be sent while this many bytes are pending.
-     */
+    /** Whether another message may be sent while this many bytes are pending. */
     boolean allows(long pending, long nanos) {
         spent |= pending > limit || nanos - startedAt > MAX_NANOS;
         if (!spent) {
@@ -34,9 +32,7 @@ final class BurstAllowance {
         return !spent;
     }
 
-    /**
-     * The pending bytes due to the burst, which are no reason to stop reading from the peer.
-     */
+    /** The pending bytes due to the burst, which are no reason to stop reading from the peer. */
     long granted() {
         return granted;
     }

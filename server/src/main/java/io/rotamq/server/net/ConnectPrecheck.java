@@ -4,18 +4,18 @@ import io.rotamq.mqtt.Connect;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the checks of a CONNECT that are too slow for an event loop, such as hashing its password. The core receives the CONNECT afterwards.
+ * Runs the checks of a CONNECT that are too slow for an event loop, such as hashing its password.
+ * The core receives the CONNECT afterwards.
  */
 @FunctionalInterface
 public interface ConnectPrecheck {
-    /**
-     * Checks nothing.
-     */
+    /** Checks nothing. */
     ConnectPrecheck NONE = (connect, wanted, then) -> false;
 
     /**
      * Starts the check. Called on the connection's loop; must not block.
-     * | @param wanted whether the connection is still open; may be called on any thread
+     *
+     * @param wanted whether the connection is still open; may be called on any thread
      * @param then to be run once, on any thread, when the check is done
      * @return false if no check is needed; {@code then} is not run
      */

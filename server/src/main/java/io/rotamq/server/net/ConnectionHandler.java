@@ -25,32 +25,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbound half of a connection: passes packets from the channel to the core's {@link Client}. It is last in the pipeline, so it sees plain MQTT on every transport.
- * | <p>Runs on the channel's loop. Only {@link #moveTo} changes the loop, before any packet after CONNECT is processed.
+ * The inbound half of a connection: passes packets from the channel to the core's {@link Client}.
+ * It is last in the pipeline, so it sees plain MQTT on every transport.
+ *
+ * <p>Runs on the channel's loop. Only {@link #moveTo} changes the loop, before any packet after
+ * CONNECT is processed.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter
         implements InboundMemory.Evictable {
-    /**
-     * A reason to pause reading, like the next four: the core applies backpressure.
-     */
+    /** A reason to pause reading, like the next four: the core applies backpressure. */
     static final int BY_CORE = 1;
 
-    /**
-     * The peer does not read its output.
-     */
+    /** The peer does not read its output. */
     static final int SLOW_READER = 2;
 
     /** The mailbox of another shard is full. */
     static final int CONGESTED = 4;
 
-    /**
-     * The connection is moving to another loop.
-     */
+    /** The connection is moving to another loop. */
     private static final int MOVING = 8;
 
-    /**
-     * The {@link ConnectPrecheck} is running.
-     */
+    /** The {@link ConnectPrecheck} is running. */
     private static final int PRECHECKING = 16;
 
     /** How long a peer that half-closed after its CONNECT may wait for the password check. */
@@ -73,9 +68,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private boolean closing;
     private boolean inputEnded;
 
-    /**
-     * Whether the {@link ConnectPrecheck} has been called.
-     */
+    /** Whether the {@link ConnectPrecheck} has been called. */
     private boolean precheckStarted;
 
     /** Volatile, because a timer of the first loop reads it after the connection has moved. */
@@ -132,9 +125,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         in.release();
     }
 
-    /**
-     * Decodes new input or, if that is null, the buffered input. Handles every failure.
-     */
+    /** Decodes new input or, if that is null, the buffered input. Handles every failure. */
     private void decode(@Nullable ByteBuf in) {
         decoding = true;
         Shard shard = loop.shard();
@@ -173,9 +164,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         loop.executor().execute(this::dropPartialPacket);
     }
 
-    /**
-     * Closes a connection whose partial packet was evicted because memory is short.
-     */
+    /** Closes a connection whose partial packet was evicted because memory is short. */
     private void dropPartialPacket() {
         if (reader.isHolding() && !closing) {
             refuse(
@@ -230,9 +219,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         return begun;
     }
 
-    /**
-     * Passes the buffered CONNECT to the core.
-     */
+    /** Passes the buffered CONNECT to the core. */
     private void endPrecheck() {
         prechecking = false;
         pauses &= ~PRECHECKING;
@@ -247,16 +234,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         return pauses == 0 && !closing;
     }
 
-    /**
-     * Whether the CONNECT must stay buffered, to be decoded again.
-     */
+    /** Whether the CONNECT must stay buffered, to be decoded again. */
     boolean repeatsConnect() {
         return (pauses & (MOVING | PRECHECKING)) != 0;
     }
 
-    /**
-     * Whether the connection is closing, so that further input is dropped.
-     */
+    /** Whether the connection is closing, so that further input is dropped. */
     boolean isClosing() {
         return closing;
     }
@@ -296,9 +279,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /**
-     * Updates auto-read once per batch of input, because that can be a system call.
-     */
+    /** Updates auto-read once per batch of input, because that can be a system call. */
     private void applyPauses() {
         boolean reading = pauses == 0;
         // Resuming reads after the end of input would close the channel with its replies unsent.
@@ -376,9 +357,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         connection.checkWritability();
     }
 
-    /**
-     * Called when the outbound buffer has room again.
-     */
+    /** Called when the outbound buffer has room again. */
     void writable() {
         Client current = client;
         if (current == null || closing) {
@@ -408,9 +387,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    /**
-     * Closes the connection. I/O errors and invalid TLS or HTTP are routine, and not logged.
-     */
+    /** Closes the connection. I/O errors and invalid TLS or HTTP are routine, and not logged. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         boolean common =
@@ -423,24 +400,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         closeBroken();
     }
 
-    /**
-     * Closes the connection at once, without flushing.
-     */
+    /** Closes the connection at once, without flushing. */
     void closeBroken() {
         closing = true;
         connection.closeNow();
     }
 
-    /**
-     * Closes a connection that an unexpected exception left in an unknown state.
-     */
+    /** Closes a connection that an unexpected exception left in an unknown state. */
     void abort(String doing, Throwable failure) {
         loop.failures().record(doing, failure);
         closeBroken();
     }
 
     /**
-     * Moves the connection to the loop that owns its session. Meanwhile the CONNECT and the bytes after it stay buffered in the {@link PacketReader}.
+     * Moves the connection to the loop that owns its session. Meanwhile the CONNECT and the bytes
+     * after it stay buffered in the {@link PacketReader}.
      */
     void moveTo(ShardLoop target, Connect connect) {
         if (!decoding) {

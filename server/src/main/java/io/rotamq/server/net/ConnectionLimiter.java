@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Enforces the connection limit by closing further connections as soon as they are accepted. All listeners share one instance. Thread-safe.
+ * Enforces the connection limit by closing further connections as soon as they are accepted. All
+ * listeners share one instance. Thread-safe.
  */
 @Sharable
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
@@ -67,9 +68,7 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Waits until all connections are closed; false on timeout or interrupt.
-     */
+    /** Waits until all connections are closed; false on timeout or interrupt. */
     synchronized boolean awaitAllClosed(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         try {

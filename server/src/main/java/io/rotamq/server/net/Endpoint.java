@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of one listener.
+ *
  * @param name shown in the ready line, the log and {@code ConnectionInfo}
  * @param host name or address to bind
  * @param port 0 picks a free one

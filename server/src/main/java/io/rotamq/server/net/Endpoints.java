@@ -14,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listeners. They accept clients from {@link #bind} until {@link #stopAccepting}, and assign connections to the loops round-robin.
+ * The listeners. They accept clients from {@link #bind} until {@link #stopAccepting}, and assign
+ * connections to the loops round-robin.
  */
 public final class Endpoints {
     private static final int BACKLOG = 4_096;
@@ -37,8 +38,10 @@ public final class Endpoints {
 
     /**
      * Binds all endpoints, or none if one fails.
-     * | @param tls may be null if no endpoint uses TLS
-     * @throws IOException if an address cannot be bound or a certificate cannot be used; the message is for the operator
+     *
+     * @param tls may be null if no endpoint uses TLS
+     * @throws IOException if an address cannot be bound or a certificate cannot be used; the
+     *     message is for the operator
      */
     public static Endpoints bind(
             List<Endpoint> wanted, @Nullable TlsFiles tls, TransportLimits limits, EventLoops loops)
@@ -102,9 +105,7 @@ public final class Endpoints {
         return bootstrap;
     }
 
-    /**
-     * The bound addresses, in configuration order.
-     */
+    /** The bound addresses, in configuration order. */
     public List<BoundEndpoint> bound() {
         return List.copyOf(bound);
     }
@@ -114,9 +115,7 @@ public final class Endpoints {
         return limiter.open();
     }
 
-    /**
-     * Checks the certificate files for changes now.
-     */
+    /** Checks the certificate files for changes now. */
     public void reloadTls() {
         TlsContexts contexts = tls;
         if (contexts != null) {

@@ -15,13 +15,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loops, one per shard. Created before the node, which needs this as its {@link Waker}; {@link #start} then assigns the shards.
+ * The event loops, one per shard. Created before the node, which needs this as its {@link Waker};
+ * {@link #start} then assigns the shards.
  */
 public final class EventLoops implements Waker {
     private static final long TICK_MILLIS = 100;
 
     /**
-     * Without a quiet period, a loop may terminate before it has closed its connections. Used only if some are still open.
+     * Without a quiet period, a loop may terminate before it has closed its connections. Used only
+     * if some are still open.
      */
     private static final long QUIET_MILLIS = 50;
 
@@ -39,9 +41,7 @@ public final class EventLoops implements Waker {
 
     private ConnectPrecheck precheck = ConnectPrecheck.NONE;
 
-    /**
-     * Whether a connection is paused by congestion; written by all loops.
-     */
+    /** Whether a connection is paused by congestion; written by all loops. */
     private volatile boolean pausedReaders;
 
     private EventLoops(int count, Transport transport) {
@@ -53,9 +53,7 @@ public final class EventLoops implements Waker {
                         transport.handlers());
     }
 
-    /**
-     * Creates the loops on the fastest available transport.
-     */
+    /** Creates the loops on the fastest available transport. */
     public static EventLoops create(int count) {
         return new EventLoops(count, Transport.best());
     }
@@ -64,16 +62,12 @@ public final class EventLoops implements Waker {
         return new EventLoops(count, transport);
     }
 
-    /**
-     * Starts without a {@link ConnectPrecheck}.
-     */
+    /** Starts without a {@link ConnectPrecheck}. */
     public void start(Node node) {
         start(node, ConnectPrecheck.NONE);
     }
 
-    /**
-     * Assigns the shards and starts the timers. Call it before binding listeners.
-     */
+    /** Assigns the shards and starts the timers. Call it before binding listeners. */
     public void start(Node node, ConnectPrecheck connectPrecheck) {
         precheck = connectPrecheck;
         List<ShardLoop> made = new ArrayList<>();
@@ -116,9 +110,7 @@ public final class EventLoops implements Waker {
         return false;
     }
 
-    /**
-     * Notes that a connection is paused until the other shards' mailboxes drain.
-     */
+    /** Notes that a connection is paused until the other shards' mailboxes drain. */
     void notePausedReaders() {
         pausedReaders = true;
     }
@@ -127,11 +119,10 @@ public final class EventLoops implements Waker {
         return pausedReaders;
     }
 
-    /**
-     * Called after a mailbox has drained: each loop checks whether it can resume reading.
-     */
+    /** Called after a mailbox has drained: each loop checks whether it can resume reading. */
     void resumeReaders() {
-        pausedReaders = false; // loops that are still congested set it again; the tick covers a race
+        pausedReaders =
+                false; // loops that are still congested set it again; the tick covers a race
         for (ShardLoop loop : loops) {
             loop.executor().execute(loop::resumeReaders);
         }
@@ -184,9 +175,7 @@ public final class EventLoops implements Waker {
         return loop;
     }
 
-    /**
-     * Closes the remaining connections and stops the threads; false on timeout.
-     */
+    /** Closes the remaining connections and stops the threads; false on timeout. */
     public boolean stop(Duration limit) {
         long millis = limit.toMillis();
         for (ShardLoop loop : loops) {

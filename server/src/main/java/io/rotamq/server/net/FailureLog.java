@@ -6,14 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts unexpected exceptions caught on the event loops. Each kind is logged once, so that a client that triggers one repeatedly cannot fill the log. Thread-safe.
+ * Counts unexpected exceptions caught on the event loops. Each kind is logged once, so that a
+ * client that triggers one repeatedly cannot fill the log. Thread-safe.
  */
 final class FailureLog {
     private static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
 
-    /**
-     * Bounds the memory, although clients cannot create new kinds.
-     */
+    /** Bounds the memory, although clients cannot create new kinds. */
     private static final int MAX_KINDS = 1_000;
 
     private final TransportCounters counters;

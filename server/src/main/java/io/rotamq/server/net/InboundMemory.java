@@ -7,21 +7,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory of partial packets on all loops. Peers that send most of a large packet and then stall must not exhaust the buffer pool: above the limit, the connections with the oldest partial packets are closed. Small buffers are not counted, which keeps the shared counter off the common path. Thread-safe.
+ * Limits the memory of partial packets on all loops. Peers that send most of a large packet and
+ * then stall must not exhaust the buffer pool: above the limit, the connections with the oldest
+ * partial packets are closed. Small buffers are not counted, which keeps the shared counter off the
+ * common path. Thread-safe.
  */
 final class InboundMemory {
-    /**
-     * Buffers up to this size are not counted.
-     */
+    /** Buffers up to this size are not counted. */
     private static final int UNCOUNTED_BYTES = 16 * 1024;
 
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong tickets = new AtomicLong();
 
-    /**
-     * Whether an eviction is in progress; only one runs at a time.
-     */
+    /** Whether an eviction is in progress; only one runs at a time. */
     private final AtomicBoolean evicting = new AtomicBoolean();
 
     private final ConcurrentSkipListMap<Long, Evictable> holders = new ConcurrentSkipListMap<>();
@@ -30,26 +29,18 @@ final class InboundMemory {
         this.limit = limit;
     }
 
-    /**
-     * A connection that holds a partial packet.
-     */
+    /** A connection that holds a partial packet. */
     interface Evictable {
-        /**
-         * Asynchronously frees the packet and closes the connection. Called on any thread.
-         */
+        /** Asynchronously frees the packet and closes the connection. Called on any thread. */
         void evict();
     }
 
-    /**
-     * A limit of half of the direct memory.
-     */
+    /** A limit of half of the direct memory. */
     static InboundMemory ofThisProcess() {
         return new InboundMemory(PlatformDependent.maxDirectMemory() / 2);
     }
 
-    /**
-     * The bytes counted for a buffer of this capacity.
-     */
+    /** The bytes counted for a buffer of this capacity. */
     static int charge(int capacity) {
         return capacity <= UNCOUNTED_BYTES ? 0 : capacity;
     }
@@ -59,9 +50,7 @@ final class InboundMemory {
         used.addAndGet(difference);
     }
 
-    /**
-     * Registers a holder and returns its ticket. Lower tickets are evicted first.
-     */
+    /** Registers a holder and returns its ticket. Lower tickets are evicted first. */
     long register(Evictable holder) {
         long ticket = tickets.incrementAndGet();
         holders.put(ticket, holder);
@@ -72,9 +61,7 @@ final class InboundMemory {
         holders.remove(ticket);
     }
 
-    /**
-     * Evicts the oldest holder if the total is above the limit.
-     */
+    /** Evicts the oldest holder if the total is above the limit. */
     void evictIfOverLimit() {
         if (used.get() > limit && evicting.compareAndSet(false, true)) {
             Map.Entry<Long, Evictable> oldest = holders.pollFirstEntry();
@@ -86,9 +73,7 @@ final class InboundMemory {
         }
     }
 
-    /**
-     * Called after an evicted holder has freed its buffer.
-     */
+    /** Called after an evicted holder has freed its buffer. */
     void evictionDone() {
         evicting.set(false);
         evictIfOverLimit();

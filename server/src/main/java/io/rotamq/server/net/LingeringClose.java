@@ -11,8 +11,12 @@ import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection so that the peer can read the last packets. Closing a socket with unread input sends a reset, which makes the peer's kernel discard data such as the DISCONNECT with the reason. So the output is shut down first, and input is discarded until the peer closes too or the close deadline passes.
- * | <p>Added at the head of the pipeline, so that TLS and WebSocket send their close messages first.
+ * Closes a connection so that the peer can read the last packets. Closing a socket with unread
+ * input sends a reset, which makes the peer's kernel discard data such as the DISCONNECT with the
+ * reason. So the output is shut down first, and input is discarded until the peer closes too or the
+ * close deadline passes.
+ *
+ * <p>Added at the head of the pipeline, so that TLS and WebSocket send their close messages first.
  */
 final class LingeringClose extends ChannelDuplexHandler {
     private @Nullable ChannelPromise closed;

@@ -17,7 +17,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outbound half of a connection, as the core sees it: encodes packets, flushes them once per loop iteration and signals backpressure. Owned by the connection's loop.
+ * The outbound half of a connection, as the core sees it: encodes packets, flushes them once per
+ * loop iteration and signals backpressure. Owned by the connection's loop.
  */
 final class MqttConnection implements Connection {
     /**
@@ -36,26 +37,18 @@ final class MqttConnection implements Connection {
 
     private long closesAt;
 
-    /**
-     * The pending bytes currently counted in {@link OutboundMemory}.
-     */
+    /** The pending bytes currently counted in {@link OutboundMemory}. */
     private long counted;
 
-    /**
-     * Whether the loop polls this connection's backlog on each tick.
-     */
+    /** Whether the loop polls this connection's backlog on each tick. */
     private boolean watched;
 
     private boolean dirty;
 
-    /**
-     * Set when the bound is exceeded, and cleared at the low-water mark.
-     */
+    /** Set when the bound is exceeded, and cleared at the low-water mark. */
     private boolean full;
 
-    /**
-     * The allowance since the buffer became full; null until a QoS 0 message needs one.
-     */
+    /** The allowance since the buffer became full; null until a QoS 0 message needs one. */
     private @Nullable BurstAllowance burst;
 
     MqttConnection(
@@ -165,9 +158,7 @@ final class MqttConnection implements Connection {
         }
     }
 
-    /**
-     * Discards the half-encoded packet and closes this connection, not the publisher's.
-     */
+    /** Discards the half-encoded packet and closes this connection, not the publisher's. */
     private void undo(@Nullable ByteBuf out, int start, String doing, Throwable failure) {
         if (out != null) {
             out.writerIndex(start);
@@ -184,9 +175,7 @@ final class MqttConnection implements Connection {
         return outbound.bufferFor(loop, payload);
     }
 
-    /**
-     * Called at the end of a loop iteration in which something was encoded.
-     */
+    /** Called at the end of a loop iteration in which something was encoded. */
     void flush() {
         dirty = false;
         if (outbound.isEmpty()) {
@@ -213,9 +202,7 @@ final class MqttConnection implements Connection {
         checkWritability();
     }
 
-    /**
-     * Updates {@link OutboundMemory} and returns the pending bytes.
-     */
+    /** Updates {@link OutboundMemory} and returns the pending bytes. */
     private long recount() {
         long now = outbound.pending(); // 0 once the channel has closed
         if (now != counted) {
@@ -225,9 +212,7 @@ final class MqttConnection implements Connection {
         return now;
     }
 
-    /**
-     * Called on each tick while bytes are pending; returns whether some still are.
-     */
+    /** Called on each tick while bytes are pending; returns whether some still are. */
     boolean pollBacklog() {
         watched = recount() > 0;
         checkWritability();
@@ -260,9 +245,7 @@ final class MqttConnection implements Connection {
         return handler.loop().outboundMemory().bound(configured);
     }
 
-    /**
-     * Notifies the core when a full buffer has drained to the low-water mark.
-     */
+    /** Notifies the core when a full buffer has drained to the low-water mark. */
     void checkWritability() {
         if (full && !handler.isClosing() && outbound.pending() <= bound(limits.lowWaterMark())) {
             full = false;
@@ -302,16 +285,12 @@ final class MqttConnection implements Connection {
         }
     }
 
-    /**
-     * The deadline for {@link #closeNow}, in {@link System#nanoTime}.
-     */
+    /** The deadline for {@link #closeNow}, in {@link System#nanoTime}. */
     long closesAt() {
         return closesAt;
     }
 
-    /**
-     * Closes at once and discards unsent bytes.
-     */
+    /** Closes at once and discards unsent bytes. */
     void closeNow() {
         if (!channel.isOpen()) {
             return;

@@ -10,8 +10,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of one connection. The packets of one loop iteration are encoded into one buffer and written together; an idle connection has no buffer. Owned by the connection's loop.
- * | <p>On plain TCP with nothing queued, the buffer is written directly to the socket and reused if the socket accepts all of it. That bypasses the pool and the pipeline, about a tenth of a delivery's cost. All other output goes through the channel, which queues it.
+ * The output of one connection. The packets of one loop iteration are encoded into one buffer and
+ * written together; an idle connection has no buffer. Owned by the connection's loop.
+ *
+ * <p>On plain TCP with nothing queued, the buffer is written directly to the socket and reused if
+ * the socket accepts all of it. That bypasses the pool and the pipeline, about a tenth of a
+ * delivery's cost. All other output goes through the channel, which queues it.
  */
 final class OutboundBuffer {
     /** A longer queue is a chain of buffers of this size, so that none has to grow by copying. */
@@ -21,14 +25,10 @@ final class OutboundBuffer {
     private final @Nullable Socket socket;
     private @Nullable ByteBuf buffer;
 
-    /**
-     * The pool that the buffer is borrowed from; null if it was allocated.
-     */
+    /** The pool that the buffer is borrowed from; null if it was allocated. */
     private @Nullable ScratchBuffers scratchPool;
 
-    /**
-     * The size of the next buffer, estimated from recent flushes.
-     */
+    /** The size of the next buffer, estimated from recent flushes. */
     private int expected;
 
     /** Whether something was written to the channel and not yet flushed. */
@@ -47,9 +47,7 @@ final class OutboundBuffer {
                         : null;
     }
 
-    /**
-     * Returns the buffer for the next packet, given the size of its payload.
-     */
+    /** Returns the buffer for the next packet, given the size of its payload. */
     ByteBuf bufferFor(ShardLoop loop, int payload) {
         ByteBuf out = buffer;
         if (out == null) {
@@ -79,9 +77,7 @@ final class OutboundBuffer {
                 && payload <= Math.min(CHUNK / 2, buffer.writableBytes());
     }
 
-    /**
-     * Queues these bytes after the encoded ones, without copying them.
-     */
+    /** Queues these bytes after the encoded ones, without copying them. */
     void append(ByteBuf bytes, ShardLoop loop) {
         ByteBuf before = buffer;
         if (before != null) {
@@ -104,7 +100,8 @@ final class OutboundBuffer {
 
     /**
      * Writes the encoded bytes.
-     * | @throws IOException if the connection is broken
+     *
+     * @throws IOException if the connection is broken
      */
     void flush(ShardLoop loop) throws IOException {
         ByteBuf out = detach(loop);
@@ -133,16 +130,12 @@ final class OutboundBuffer {
         }
     }
 
-    /**
-     * Hands the bytes encoded since the last flush to the caller, who must release them.
-     */
+    /** Hands the bytes encoded since the last flush to the caller, who must release them. */
     ByteBuf take(ShardLoop loop) {
         return owned(detach(loop));
     }
 
-    /**
-     * Copies a borrowed buffer, which must not be queued in the channel.
-     */
+    /** Copies a borrowed buffer, which must not be queued in the channel. */
     private ByteBuf owned(ByteBuf out) {
         if (scratchPool == null) {
             return out;
@@ -182,9 +175,7 @@ final class OutboundBuffer {
         return buffer == null && !unflushed;
     }
 
-    /**
-     * The bytes not yet written to the socket.
-     */
+    /** The bytes not yet written to the socket. */
     long pending() {
         ByteBuf out = buffer;
         return (out == null ? 0 : out.readableBytes()) + queuedInChannel();
@@ -195,9 +186,7 @@ final class OutboundBuffer {
         return queue == null ? 0 : queue.totalPendingWriteBytes();
     }
 
-    /**
-     * Frees the buffer after the channel has closed.
-     */
+    /** Frees the buffer after the channel has closed. */
     void release() {
         ByteBuf out = buffer;
         if (out != null) {

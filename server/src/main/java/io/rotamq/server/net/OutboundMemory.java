@@ -4,12 +4,12 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the unsent bytes of all connections. Each connection has its own bound, but with many slow readers the bounds add up to more than the available memory, so above a soft limit they are all reduced. Updated only when a socket did not accept a whole write. Thread-safe.
+ * Counts the unsent bytes of all connections. Each connection has its own bound, but with many slow
+ * readers the bounds add up to more than the available memory, so above a soft limit they are all
+ * reduced. Updated only when a socket did not accept a whole write. Thread-safe.
  */
 final class OutboundMemory {
-    /**
-     * A connection's bound while the total is above the soft limit.
-     */
+    /** A connection's bound while the total is above the soft limit. */
     private static final int REDUCED_BOUND = 16 * 1024;
 
     private final long softLimit;
@@ -19,9 +19,7 @@ final class OutboundMemory {
         this.softLimit = softLimit;
     }
 
-    /**
-     * A soft limit of a quarter of the direct memory.
-     */
+    /** A soft limit of a quarter of the direct memory. */
     static OutboundMemory ofThisProcess() {
         return new OutboundMemory(PlatformDependent.maxDirectMemory() / 4);
     }
@@ -30,9 +28,7 @@ final class OutboundMemory {
         used.addAndGet(difference);
     }
 
-    /**
-     * The bound that currently applies to a connection.
-     */
+    /** The bound that currently applies to a connection. */
     int bound(int configured) {
         return used.get() <= softLimit ? configured : Math.min(configured, REDUCED_BOUND);
     }

@@ -11,8 +11,12 @@ import io.rotamq.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits one connection's bytes into packets, which need not align with TCP segments or WebSocket frames [MQTT-6.0.0-2]. Complete packets are decoded in place. A partial packet is buffered and topped up with only the bytes that it lacks, so that the following ones are again decoded in place. The buffer grows with the bytes received, never with the announced length.
- * | <p>Owned by the connection's loop.
+ * Splits one connection's bytes into packets, which need not align with TCP segments or WebSocket
+ * frames [MQTT-6.0.0-2]. Complete packets are decoded in place. A partial packet is buffered and
+ * topped up with only the bytes that it lacks, so that the following ones are again decoded in
+ * place. The buffer grows with the bytes received, never with the announced length.
+ *
+ * <p>Owned by the connection's loop.
  */
 final class PacketReader {
     private static final int MAX_HEADER_BYTES = 5;
@@ -22,14 +26,10 @@ final class PacketReader {
     private final InboundMemory memory;
     private PacketDecoder decoder;
 
-    /**
-     * A partial packet, or input received while reading is paused; usually null.
-     */
+    /** A partial packet, or input received while reading is paused; usually null. */
     private @Nullable ByteBuf held;
 
-    /**
-     * The bytes counted for that buffer in {@link InboundMemory}.
-     */
+    /** The bytes counted for that buffer in {@link InboundMemory}. */
     private int charged;
 
     PacketReader(
@@ -43,9 +43,7 @@ final class PacketReader {
         this.decoder = new PacketDecoder(limits, topics);
     }
 
-    /**
-     * Decodes newly read bytes. The caller releases the buffer.
-     */
+    /** Decodes newly read bytes. The caller releases the buffer. */
     void read(ByteBuf in, ConnectionHandler handler) throws MqttException {
         while (held != null && in.isReadable() && handler.accepts()) {
             complete(held, in, handler);
@@ -72,9 +70,7 @@ final class PacketReader {
         return decoder.isBridge();
     }
 
-    /**
-     * Whether the buffer is large enough to be counted.
-     */
+    /** Whether the buffer is large enough to be counted. */
     boolean isHolding() {
         return charged > 0;
     }
@@ -108,9 +104,7 @@ final class PacketReader {
         }
     }
 
-    /**
-     * The bytes needed before the decoder can make progress; at least 1.
-     */
+    /** The bytes needed before the decoder can make progress; at least 1. */
     private static int missing(ByteBuf partial) {
         return Math.max(1, shortfall(partial));
     }
@@ -140,9 +134,7 @@ final class PacketReader {
         held.writeBytes(in);
     }
 
-    /**
-     * Decodes the input that was buffered while reading was paused.
-     */
+    /** Decodes the input that was buffered while reading was paused. */
     void resume(ConnectionHandler handler) throws MqttException {
         ByteBuf buffered = held;
         if (buffered == null) {
@@ -160,23 +152,21 @@ final class PacketReader {
         }
     }
 
-    /**
-     * Whether more bytes follow the buffered CONNECT.
-     */
+    /** Whether more bytes follow the buffered CONNECT. */
     boolean hasBytesAfterConnect() {
         ByteBuf buffered = held;
         return buffered != null && shortfall(buffered) < 0;
     }
 
-    /**
-     * Resets the decoder, so that it reads the buffered CONNECT again.
-     */
+    /** Resets the decoder, so that it reads the buffered CONNECT again. */
     void rewind(TopicNames topics) {
         decoder = new PacketDecoder(limits, topics);
     }
 
     /**
-     * Continues on another loop, with its topic cache: a new decoder reads the buffered CONNECT, and the handler receives it. If the connection moves again at once, the CONNECT stays buffered.
+     * Continues on another loop, with its topic cache: a new decoder reads the buffered CONNECT,
+     * and the handler receives it. If the connection moves again at once, the CONNECT stays
+     * buffered.
      */
     void replayConnect(TopicNames topics, Connect connect, ConnectionHandler handler)
             throws MqttException {
@@ -194,17 +184,13 @@ final class PacketReader {
         }
     }
 
-    /**
-     * Called when the connection has closed.
-     */
+    /** Called when the connection has closed. */
     void close() {
         decoder.close();
         release();
     }
 
-    /**
-     * Frees the buffer and discards its bytes.
-     */
+    /** Frees the buffer and discards its bytes. */
     void release() {
         ByteBuf last = held;
         if (last != null) {

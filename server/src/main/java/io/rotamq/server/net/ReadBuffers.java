@@ -10,8 +10,12 @@ import io.netty.util.UncheckedBooleanSupplier;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * One read buffer per loop instead of one per read. Packets are decoded in place and a partial packet is copied out, so the buffer is free after each read; if a handler retains it, the loop allocates another. Idle connections hold no buffer, and one read per readiness event keeps the loop fair.
- * | <p>Not for TLS connections, whose handler retains the buffers of partial records.
+ * One read buffer per loop instead of one per read. Packets are decoded in place and a partial
+ * packet is copied out, so the buffer is free after each read; if a handler retains it, the loop
+ * allocates another. Idle connections hold no buffer, and one read per readiness event keeps the
+ * loop fair.
+ *
+ * <p>Not for TLS connections, whose handler retains the buffers of partial records.
  */
 final class ReadBuffers implements RecvByteBufAllocator {
     static final int SIZE = 64 * 1024;
@@ -79,9 +83,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
         }
     }
 
-    /**
-     * Reads once per readiness event; epoll reports again if more data is waiting.
-     */
+    /** Reads once per readiness event; epoll reports again if more data is waiting. */
     private static final class OneRead implements ExtendedHandle {
         private int attempted;
         private int last;

@@ -14,13 +14,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event loop, with its shard and the buffers that its connections share. Everything but {@link #wake()} runs on the loop's thread.
- * | <p>Output is flushed by one task per turn (iteration) of the loop, after the sockets are read and the mailbox is drained, so a connection is written once however many messages it got.
+ * One event loop, with its shard and the buffers that its connections share. Everything but {@link
+ * #wake()} runs on the loop's thread.
+ *
+ * <p>Output is flushed by one task per turn (iteration) of the loop, after the sockets are read and
+ * the mailbox is drained, so a connection is written once however many messages it got.
  */
 final class ShardLoop {
-    /**
-     * How long one turn may spend on the mailbox.
-     */
+    /** How long one turn may spend on the mailbox. */
     private static final long DRAIN_NANOS = 5_000_000;
 
     private static final int SPARES = 256;
@@ -53,14 +54,10 @@ final class ShardLoop {
     private byte @Nullable [] sharedPayload;
     private ByteBuf sharedCopy = Unpooled.EMPTY_BUFFER;
 
-    /**
-     * Closing connections, in deadline order because all have the same timeout.
-     */
+    /** Closing connections, in deadline order because all have the same timeout. */
     private final ArrayDeque<MqttConnection> closing = new ArrayDeque<>();
 
-    /**
-     * Connections with unsent bytes.
-     */
+    /** Connections with unsent bytes. */
     private final List<MqttConnection> backlogged = new ArrayList<>();
 
     /** Connections not read because another shard's mailbox is full. */
@@ -112,15 +109,14 @@ final class ShardLoop {
         return loops.outboundMemory();
     }
 
-    /**
-     * Polls the connection on each tick until its pending bytes are sent.
-     */
+    /** Polls the connection on each tick until its pending bytes are sent. */
     void watch(MqttConnection connection) {
         backlogged.add(connection);
     }
 
     /**
-     * Schedules a drain of the mailbox; any thread. Does nothing after shutdown, when the store may still report commits that no client waits for.
+     * Schedules a drain of the mailbox; any thread. Does nothing after shutdown, when the store may
+     * still report commits that no client waits for.
      */
     void wake() {
         try {
@@ -132,9 +128,7 @@ final class ShardLoop {
         }
     }
 
-    /**
-     * Drains the mailbox, and yields to the sockets when its time for this turn is used up.
-     */
+    /** Drains the mailbox, and yields to the sockets when its time for this turn is used up. */
     private void run() {
         long now = System.nanoTime();
         if (!drained) {
@@ -174,9 +168,7 @@ final class ShardLoop {
         }
     }
 
-    /**
-     * Returns an output buffer; for small sizes a recently used one, still in the CPU cache.
-     */
+    /** Returns an output buffer; for small sizes a recently used one, still in the CPU cache. */
     ByteBuf buffer(int size) {
         if (size > SPARE_SIZE) {
             return PooledByteBufAllocator.DEFAULT.directBuffer(size);
@@ -186,9 +178,7 @@ final class ShardLoop {
                 : spares[--spareCount];
     }
 
-    /**
-     * Null if a spare buffer is large enough, or the loop is stopping.
-     */
+    /** Null if a spare buffer is large enough, or the loop is stopping. */
     @Nullable ScratchBuffers scratchFor(int size) {
         return size > SPARE_SIZE && !stopping ? scratch : null;
     }
@@ -202,9 +192,7 @@ final class ShardLoop {
         }
     }
 
-    /**
-     * Frees the cached buffers at shutdown.
-     */
+    /** Frees the cached buffers at shutdown. */
     void releaseBuffers() {
         stopping = true;
         scratch.release();
@@ -213,9 +201,7 @@ final class ShardLoop {
         }
     }
 
-    /**
-     * Returns a direct copy of a large payload, shared by all its receivers in this turn.
-     */
+    /** Returns a direct copy of a large payload, shared by all its receivers in this turn. */
     @SuppressWarnings("ReferenceEquality") // identity is enough to recognise the same message
     ByteBuf shared(byte[] payload) {
         if (payload != sharedPayload) {
@@ -270,30 +256,22 @@ final class ShardLoop {
         }
     }
 
-    /**
-     * Force-closes the connection if it is still open at {@link MqttConnection#closesAt()}.
-     */
+    /** Force-closes the connection if it is still open at {@link MqttConnection#closesAt()}. */
     void closeAtDeadline(MqttConnection connection) {
         closing.add(connection);
     }
 
-    /**
-     * Whether another shard's mailbox is full, so that this loop must stop reading.
-     */
+    /** Whether another shard's mailbox is full, so that this loop must stop reading. */
     boolean isCongested() {
         return loops.isCongestedBesides(this);
     }
 
-    /**
-     * Whether this shard's mailbox is above its limit; any thread.
-     */
+    /** Whether this shard's mailbox is above its limit; any thread. */
     boolean isMailboxFull() {
         return shard.isCongested();
     }
 
-    /**
-     * Resumes the paused connection when {@link #isCongested()} becomes false.
-     */
+    /** Resumes the paused connection when {@link #isCongested()} becomes false. */
     void resumeWhenDrained(ConnectionHandler connection) {
         congested.add(connection);
         loops.notePausedReaders();

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS context for new handshakes. A background thread polls the files and builds a new context when they change; open connections are not affected. Unusable files, perhaps half replaced, leave the old context in place and are reported once per content.
+ * The TLS context for new handshakes. A background thread polls the files and builds a new context
+ * when they change; open connections are not affected. Unusable files, perhaps half replaced, leave
+ * the old context in place and are reported once per content.
  */
 final class TlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
@@ -28,9 +30,7 @@ final class TlsContexts {
     private final ScheduledExecutorService watch;
     private volatile SslContext current;
 
-    /**
-     * The fingerprint of the last content that was tried; guarded by this.
-     */
+    /** The fingerprint of the last content that was tried; guarded by this. */
     private byte[] tried;
 
     private TlsContexts(
@@ -60,9 +60,7 @@ final class TlsContexts {
         return current;
     }
 
-    /**
-     * Reloads the files if they have changed.
-     */
+    /** Reloads the files if they have changed. */
     synchronized void reload() {
         try {
             byte[] content = fingerprint(files);
@@ -109,7 +107,8 @@ final class TlsContexts {
         Path clientCa = files.clientCa();
         if (files.clients() != TlsFiles.ClientCertificates.NONE) {
             if (clientCa == null) {
-                throw new IOException("TLS: client certificates need CA certificates: set tls.client-ca");
+                throw new IOException(
+                        "TLS: client certificates need CA certificates: set tls.client-ca");
             }
             builder.trustManager(PemFiles.certificates(clientCa));
         }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings of the listeners.
- * | @param certificate PEM file with the server's certificate, followed by its chain
+ *
+ * @param certificate PEM file with the server's certificate, followed by its chain
  * @param privateKey PEM file with its key in PKCS#8
  * @param password of an encrypted key
  * @param clientCa PEM file with the CA certificates that client certificates must chain to

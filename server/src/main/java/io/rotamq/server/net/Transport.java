@@ -12,7 +12,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 
 /**
- * The socket implementation: epoll where the native library loads, which saves about a third of the system call overhead, otherwise NIO.
+ * The socket implementation: epoll where the native library loads, which saves about a third of the
+ * system call overhead, otherwise NIO.
  */
 record Transport(
         String name,

@@ -51,9 +51,7 @@ public final class TransportCounters {
         return forcedCloses.sum();
     }
 
-    /**
-     * Unexpected exceptions that closed one connection; see the log.
-     */
+    /** Unexpected exceptions that closed one connection; see the log. */
     public long containedFailures() {
         return containedFailures.sum();
     }
@@ -78,16 +76,12 @@ public final class TransportCounters {
         return moves.sum();
     }
 
-    /**
-     * Times that reading was paused because another shard's mailbox was full.
-     */
+    /** Times that reading was paused because another shard's mailbox was full. */
     public long congestionPauses() {
         return congestionPauses.sum();
     }
 
-    /**
-     * Times that changed certificate files were reloaded.
-     */
+    /** Times that changed certificate files were reloaded. */
     public long tlsReloads() {
         return tlsReloads.sum();
     }

@@ -8,7 +8,11 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.rotamq.core.port.EventType;
 
 /**
- * Presents a WebSocket as a byte stream, after the upgrade (RFC 6455, section 5). Incoming payloads are unmasked in place and passed on as they arrive, across frame boundaries, so an announced length allocates nothing. Outgoing buffers become binary frames [MQTT-6.0.0-1]. Pings are answered here. The end of the WebSocket, orderly or not, is the end of input for MQTT. Owned by the connection's loop.
+ * Presents a WebSocket as a byte stream, after the upgrade (RFC 6455, section 5). Incoming payloads
+ * are unmasked in place and passed on as they arrive, across frame boundaries, so an announced
+ * length allocates nothing. Outgoing buffers become binary frames [MQTT-6.0.0-1]. Pings are
+ * answered here. The end of the WebSocket, orderly or not, is the end of input for MQTT. Owned by
+ * the connection's loop.
  */
 final class WebSocketFrames extends ChannelDuplexHandler {
     private static final int CONTINUATION = 0x0;
@@ -36,9 +40,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private final byte[] header = new byte[LONGEST_HEADER];
     private int headerLength;
 
-    /**
-     * The payload of the control frame being read.
-     */
+    /** The payload of the control frame being read. */
     private byte[] control = {};
 
     private int opcode;
@@ -46,9 +48,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private int mask;
     private boolean inMessage;
 
-    /**
-     * The status code for the close frame.
-     */
+    /** The status code for the close frame. */
     private int closeCode = NORMAL_CLOSURE;
 
     private boolean inputEnded;
@@ -132,9 +132,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         return value;
     }
 
-    /**
-     * The close code if this frame is not allowed at this point.
-     */
+    /** The close code if this frame is not allowed at this point. */
     private int check() {
         boolean masked = (header[1] & MASKED) != 0;
         boolean last = (header[0] & FIN) != 0;

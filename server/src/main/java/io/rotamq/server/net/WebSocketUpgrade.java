@@ -29,7 +29,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the HTTP request that opens a WebSocket (RFC 6455, section 4.2) with the subprotocol {@code mqtt} [MQTT-6.0.0-3], then removes the HTTP handlers from the pipeline. Any other request is refused and the connection closed. The CONNECT timeout covers the upgrade.
+ * Answers the HTTP request that opens a WebSocket (RFC 6455, section 4.2) with the subprotocol
+ * {@code mqtt} [MQTT-6.0.0-3], then removes the HTTP handlers from the pipeline. Any other request
+ * is refused and the connection closed. The CONNECT timeout covers the upgrade.
  */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest> {
     static final String SUBPROTOCOL = "mqtt";

@@ -1,6 +1,4 @@
-/**
- * Listeners and connections on Netty: framing, TLS, WebSocket, limits and timeouts.
- */
+/** Listeners and connections on Netty: framing, TLS, WebSocket, limits and timeouts. */
 @NullMarked
 package io.rotamq.server.net;
 

@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code security.acl}: the first match decides, and the default is to deny. Each client's rules are resolved once and cached.
- * | <p>Thread-safe. Two loops may resolve the same client at once, which is harmless.
+ * The rules of {@code security.acl}: the first match decides, and the default is to deny. Each
+ * client's rules are resolved once and cached.
+ *
+ * <p>Thread-safe. Two loops may resolve the same client at once, which is harmless.
  */
 final class AccessRules implements Authorizer {
 

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ACL rules that apply to one client, with the placeholders filled in.
- */
+/** The ACL rules that apply to one client, with the placeholders filled in. */
 final class ClientRules {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
     private static final int MAX_CACHED_TOPIC_BYTES = 256;
@@ -148,9 +146,7 @@ final class ClientRules {
                 : !rule.anonymous() && rule.user().matches(user);
     }
 
-    /**
-     * A rule's topic filter for this client.
-     */
+    /** A rule's topic filter for this client. */
     private static List<String> topics(AclRule rule, Identity client) {
         String topic = rule.topic();
         boolean ofUser = topic.contains("%u");
@@ -180,7 +176,8 @@ final class ClientRules {
     }
 
     /**
-     * A name that would add levels or wildcards to the topic could reach other clients' topics. For such a name, an allowing rule matches nothing and a denying rule matches everything.
+     * A name that would add levels or wildcards to the topic could reach other clients' topics. For
+     * such a name, an allowing rule matches nothing and a denying rule matches everything.
      */
     private static boolean isOneLevel(@Nullable String name) {
         return name != null
@@ -188,9 +185,7 @@ final class ClientRules {
                 && name.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
     }
 
-    /**
-     * Substitutes in one pass, so that a placeholder inside a name stays literal.
-     */
+    /** Substitutes in one pass, so that a placeholder inside a name stays literal. */
     private static String fill(String topic, String user, String client) {
         StringBuilder filled = new StringBuilder();
         for (int i = 0; i < topic.length(); i++) {

@@ -8,7 +8,8 @@ import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts users with a verified password, and anonymous clients if configured. It reads only cached results, so it never blocks the loop: {@link PasswordChecks} run first.
+ * Accepts users with a verified password, and anonymous clients if configured. It reads only cached
+ * results, so it never blocks the loop: {@link PasswordChecks} run first.
  */
 final class PasswordAuthenticator implements Authenticator {
     private static final Result NO_STRANGERS =
@@ -25,7 +26,8 @@ final class PasswordAuthenticator implements Authenticator {
 
     /**
      * Creates the authenticator.
-     * | @param users null without a users file; user names are then unverified
+     *
+     * @param users null without a users file; user names are then unverified
      * @param acceptsAnonymous whether a client may connect without a user name
      * @param certificateLogin whether a verified client certificate replaces the user name
      */

@@ -9,32 +9,27 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored password: {@code pbkdf2-sha512:iterations:salt:hash}, with salt and hash in Base64. Computing it is deliberately slow.
+ * A stored password: {@code pbkdf2-sha512:iterations:salt:hash}, with salt and hash in Base64.
+ * Computing it is deliberately slow.
  */
 record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredPassword {
     static final String SCHEME = "pbkdf2-sha512";
 
-    /**
-     * Makes guessing costly, yet lets thousands of devices log in after a restart.
-     */
+    /** Makes guessing costly, yet lets thousands of devices log in after a restart. */
     static final int ITERATIONS = 100_000;
 
     static final int MOST_ITERATIONS = 10_000_000;
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
 
-    /**
-     * Hashes with a random salt.
-     */
+    /** Hashes with a random salt. */
     static PasswordHash of(byte[] password, int iterations) {
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
         return new PasswordHash(iterations, salt, derive(password, salt, iterations));
     }
 
-    /**
-     * Parses a hash; null if it is malformed.
-     */
+    /** Parses a hash; null if it is malformed. */
     static @Nullable PasswordHash parse(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != 4 || !parts[0].equals(SCHEME)) {
@@ -71,9 +66,7 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredP
                 base64.encodeToString(hash));
     }
 
-    /**
-     * The JDK's API takes characters; Latin-1 maps each byte to one, so any password works.
-     */
+    /** The JDK's API takes characters; Latin-1 maps each byte to one, so any password works. */
     private static byte[] derive(byte[] password, byte[] salt, int iterations) {
         char[] characters = new char[password.length];
         for (int i = 0; i < password.length; i++) {

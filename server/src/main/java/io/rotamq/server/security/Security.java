@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The authenticator and authorizer built from the configuration.
- * | @param precheck runs before the authenticator is called
+ *
+ * @param precheck runs before the authenticator is called
  */
 public record Security(
         Authenticator authenticator, Authorizer authorizer, ConnectPrecheck precheck) {

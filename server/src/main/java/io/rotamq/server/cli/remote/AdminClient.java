@@ -27,9 +27,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The HTTP client for a running broker's admin port.
- */
+/** The HTTP client for a running broker's admin port. */
 final class AdminClient implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -55,9 +53,7 @@ final class AdminClient implements AutoCloseable {
         this.base = base;
     }
 
-    /**
-     * A request failed. Stackless; {@link #status()} is the exit status.
-     */
+    /** A request failed. Stackless; {@link #status()} is the exit status. */
     static final class Failed extends Exception {
         private static final long serialVersionUID = 1L;
         private final int status;

@@ -53,9 +53,7 @@ final class AdminOptions {
             description = "PEM certificates to trust for an https URL.")
     private @Nullable Path caFile;
 
-    /**
-     * The address is invalid; the message is for the operator.
-     */
+    /** The address is invalid; the message is for the operator. */
     static final class BadAddress extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -101,9 +99,7 @@ final class AdminOptions {
         return context;
     }
 
-    /**
-     * The base URL, without a trailing slash.
-     */
+    /** The base URL, without a trailing slash. */
     URI base(Map<String, String> environment) throws BadAddress {
         if (url != null) {
             return parse(url);
@@ -153,9 +149,7 @@ final class AdminOptions {
         }
     }
 
-    /**
-     * Replaces a wildcard address, which cannot be connected to, with loopback.
-     */
+    /** Replaces a wildcard address, which cannot be connected to, with loopback. */
     private static String reachable(String host) {
         return switch (host) {
             case "0.0.0.0" -> "127.0.0.1";

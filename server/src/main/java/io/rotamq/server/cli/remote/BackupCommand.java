@@ -19,7 +19,7 @@ final class BackupCommand extends GroupsCommand.Showing {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description = "Where to: does not exist, or is an empty directory.")
+            description = "The target directory; must be new or empty.")
     private Path target = Path.of("");
 
     BackupCommand(Surroundings surroundings) {

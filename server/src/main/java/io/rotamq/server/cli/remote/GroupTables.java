@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Prints the API's share groups as tables.
- */
+/** Prints the API's share groups as tables. */
 final class GroupTables {
     private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
 
@@ -134,9 +132,7 @@ final class GroupTables {
         table.print(out);
     }
 
-    /**
-     * Prints the action and the number of groups that it affected.
-     */
+    /** Prints the action and the number of groups that it affected. */
     static void changed(String done, JsonNode answer, PrintWriter out) {
         String share = text(answer, "share");
         String filter = text(answer, "filter");

@@ -162,7 +162,7 @@ final class GroupsCommand implements Callable<Integer> {
     @Command(
             name = "rules",
             description = {
-                "Lists the rules, in the order in which they are asked, and the default.",
+                "Lists the rules in the order in which they are matched, and the default.",
                 "The first rule that matches a group gives its options."
             })
     static final class Rules extends Showing {

@@ -5,14 +5,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Removes a rule that was set at run time.
- */
+/** Removes a rule that was set at run time. */
 @Command(
         name = "reset",
         description = {
-            "Takes back what was set for exactly these patterns while the broker ran.",
-            "The groups obey the file again, or another rule that matches them."
+            "Removes the rule that was set at run time for exactly these patterns.",
+            "The groups then use the configuration file, or another matching rule."
         })
 final class ResetRuleCommand extends GroupsCommand.Showing {
     @Mixin private PatternOptions patterns = new PatternOptions();

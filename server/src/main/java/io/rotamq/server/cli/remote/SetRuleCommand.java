@@ -13,12 +13,13 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sets a rule of a running broker. Only the broker validates the values, because its version may differ from this program's.
+ * Sets a rule of a running broker. Only the broker validates the values, because its version may
+ * differ from this program's.
  */
 @Command(
         name = "set",
         description = {
-            "Sets options of the groups that match; the next message obeys.",
+            "Sets options of the matching groups. They apply to the next message.",
             "What is set stands before the rules of the file, the latest first, and lasts until it"
                     + " is reset or the broker stops. Of a rule with the same patterns, what is not"
                     + " said again stays."
@@ -30,7 +31,10 @@ final class SetRuleCommand extends GroupsCommand.Showing {
     @Option(names = "--strategy", paramLabel = "S", description = "How a member is picked.")
     private @Nullable String strategy;
 
-    @Option(names = "--initial-pick", paramLabel = "P", description = "First pick of sticky.")
+    @Option(
+            names = "--initial-pick",
+            paramLabel = "P",
+            description = "How the sticky strategy picks its first member.")
     private @Nullable String initialPick;
 
     @Option(
@@ -44,10 +48,13 @@ final class SetRuleCommand extends GroupsCommand.Showing {
     @Option(
             names = "--offline-members",
             paramLabel = "M",
-            description = "The turn of members that are away: skip or keep.")
+            description = "Whether offline members keep their turn: skip or keep.")
     private @Nullable String offlineMembers;
 
-    @Option(names = "--max-members", paramLabel = "N", description = "The most members.")
+    @Option(
+            names = "--max-members",
+            paramLabel = "N",
+            description = "The maximum number of members.")
     private @Nullable String maxMembers;
 
     @Option(
@@ -56,22 +63,28 @@ final class SetRuleCommand extends GroupsCommand.Showing {
             description = "At a full backlog: slow, drop_oldest or reject_new.")
     private @Nullable String overflow;
 
-    @Option(names = "--max-messages", paramLabel = "N", description = "The most that wait.")
+    @Option(
+            names = "--max-messages",
+            paramLabel = "N",
+            description = "The maximum number of queued messages.")
     private @Nullable String maxMessages;
 
-    @Option(names = "--max-bytes", paramLabel = "B", description = "The same in bytes.")
+    @Option(
+            names = "--max-bytes",
+            paramLabel = "B",
+            description = "The maximum size of the queued messages.")
     private @Nullable String maxBytes;
 
     @Option(
             names = "--max-lane-messages",
             paramLabel = "N",
-            description = "The most that wait for one key of key_shared.")
+            description = "The maximum number of queued messages per key, for key_shared.")
     private @Nullable String maxLaneMessages;
 
     @Option(
             names = "--high-water",
             paramLabel = "N",
-            description = "Waiting messages above which publishers are slowed.")
+            description = "Queued messages above which publishers are slowed.")
     private @Nullable String highWater;
 
     @Option(

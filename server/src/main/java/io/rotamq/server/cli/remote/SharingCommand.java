@@ -31,7 +31,7 @@ final class SharingCommand {
         JsonTables.fields(answer, out, "enabled", "strategy", "initial-pick", "key", "rule");
     }
 
-    @Command(name = "show", description = "Shows the settings in force.")
+    @Command(name = "show", description = "Shows the effective settings.")
     static final class Show extends GroupsCommand.Showing {
         @Mixin private GroupArguments group = new GroupArguments();
 
@@ -65,7 +65,10 @@ final class SharingCommand {
         @Option(names = "--strategy", paramLabel = "S", description = "How a member is picked.")
         private @Nullable String strategy;
 
-        @Option(names = "--initial-pick", paramLabel = "P", description = "First pick of sticky.")
+        @Option(
+                names = "--initial-pick",
+                paramLabel = "P",
+                description = "How the sticky strategy picks its first member.")
         private @Nullable String initialPick;
 
         @Option(names = "--key", paramLabel = "K", description = "The routing key of key_shared.")

@@ -1,8 +1,6 @@
 package io.rotamq.server.cli.terminal;
 
-/**
- * The exit statuses of all commands.
- */
+/** The exit statuses of all commands. */
 public final class ExitStatus {
     public static final int OK = 0;
 

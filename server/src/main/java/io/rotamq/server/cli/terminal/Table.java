@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A text table with aligned columns. Control characters are escaped, because client-supplied text such as an identifier could otherwise control the terminal.
+ * A text table with aligned columns. Control characters are escaped, because client-supplied text
+ * such as an identifier could otherwise control the terminal.
  */
 public final class Table {
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
