@@ -20,7 +20,7 @@
       <artifactId>rotamq-core</artifactId>
     </dependency>
     <dependency>
-      <!-- etcd's messages and stubs alone: see docs/decisions.md. -->
+      <!-- etcd's messages and stubs alone: see docs/internals/decisions.md. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
