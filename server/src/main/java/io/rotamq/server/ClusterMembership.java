@@ -300,12 +300,18 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     private String problem(ClusterSnapshot now, Registry.State state) {
+        String cluster = clusterProblem(now, state);
+        String replicas = replication == null ? "" : replication.problem();
+        return cluster.isEmpty() || replicas.isEmpty() ? cluster + replicas : cluster + "; " + replicas;
+    }
+
+    private String clusterProblem(ClusterSnapshot now, Registry.State state) {
         String outdated = now.outdated();
         if (state instanceof Registry.State.Unreachable(String reason)) {
             return "etcd cannot be reached: " + reason;
         }
         if (outdated != null) {
-            return "what is known of the other nodes may be old: " + outdated;
+            return "the list of nodes may be outdated: " + outdated;
         }
         List<String> problems = new ArrayList<>(2);
         String refusal = registry.writeRefusal();
@@ -319,10 +325,6 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         List<String> beyond = names(now, ClusterSnapshot.PeerSnapshot::beyond);
         if (!beyond.isEmpty()) {
             problems.add(peerLimitProblem(beyond));
-        }
-        String replicas = replication == null ? "" : replication.problem();
-        if (!replicas.isEmpty()) {
-            problems.add(replicas);
         }
         return String.join("; ", problems);
     }
@@ -371,7 +373,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     public void collect(MetricsSink sink) {
         RegistryStatistics etcd = registry.statistics();
         counter(sink, "etcd_requests", "Requests to etcd", (double) etcd.requests());
-        counter(sink, "etcd_writes", "Facts that were written to etcd", (double) etcd.writes());
+        counter(sink, "etcd_writes", "Records written to etcd", (double) etcd.writes());
         counter(sink, "etcd_failures", "Requests to etcd that failed", (double) etcd.failures());
         counter(
                 sink,
@@ -412,7 +414,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 (double) status.peers().stream().filter(Peer::overPeerLimit).count());
         sink.gauge(
                 "rotamq_cluster_facts_not_held",
-                "Facts of this node that etcd is not known to hold",
+                "Records of this node that etcd has not confirmed",
                 status.unconfirmedRecords());
         counter(
                 sink,
