@@ -302,7 +302,9 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     private String problem(ClusterSnapshot now, Registry.State state) {
         String cluster = clusterProblem(now, state);
         String replicas = replication == null ? "" : replication.problem();
-        return cluster.isEmpty() || replicas.isEmpty() ? cluster + replicas : cluster + "; " + replicas;
+        return cluster.isEmpty() || replicas.isEmpty()
+                ? cluster + replicas
+                : cluster + "; " + replicas;
     }
 
     private String clusterProblem(ClusterSnapshot now, Registry.State state) {

@@ -2,63 +2,71 @@ package io.rotamq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Everything that the release offered is still there; additions are free. */
+/** Everything that a release offered is still there; additions are free. */
 @Timeout(180)
 class ReleasedInterfaceTest {
-    @Test
-    void settingsKeepTheirKeysAndDefaults() throws Exception {
-        assertNothingLost("settings.txt", CommandSurface.settings());
+    @ParameterizedTest
+    @EnumSource
+    void settingsKeepTheirKeysAndDefaults(Release release) throws Exception {
+        release.assertNothingLost("settings.txt", CommandSurface.settings());
     }
 
-    @Test
-    void settingsKeepTheirVariablesKeywordsAndRanges() throws Exception {
-        assertThat(Release.lines("setting-values.txt"))
+    @ParameterizedTest
+    @EnumSource
+    void settingsKeepTheirVariablesKeywordsAndRanges(Release release) throws Exception {
+        assertThat(release.lines("setting-values.txt"))
                 .map(CommandSurface::refusal)
                 .containsOnly("");
     }
 
-    @Test
-    void commandsKeepTheirFlags() throws Exception {
-        assertNothingLost("flags.txt", CommandSurface.flags());
+    @ParameterizedTest
+    @EnumSource
+    void commandsKeepTheirFlags(Release release) throws Exception {
+        release.assertNothingLost("flags.txt", CommandSurface.flags());
     }
 
     @Test
     void routesJsonFieldsMetricsAndExitStatusesRemain(@TempDir Path directory) throws Exception {
-        assertNothingLost("running.txt", RunningSurface.probe(directory));
+        Set<String> current = RunningSurface.probe(directory);
+        for (Release release : Release.values()) {
+            release.assertNothingLost("running.txt", current);
+        }
+    }
+
+    @Test
+    void theVersionedApiKeepsItsOperationsFieldsAndRoles(@TempDir Path directory) throws Exception {
+        Set<String> current = ApiSurface.probe(directory);
+        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST))) {
+            release.assertNothingLost("api.txt", current);
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0070dc1", "95ac57b"})
-    void modulesStillOfferWhatOtherModulesUsed(String release) throws Exception {
-        assertThat(Release.lines(release, "java-api.txt"))
+    @EnumSource
+    void modulesStillOfferWhatOtherModulesUsed(Release release) throws Exception {
+        assertThat(release.lines("java-api.txt"))
                 .filteredOn(line -> !JavaApi.holds(line))
                 .isEmpty();
     }
 
     @Test
-    void aMissingClassAChangedSignatureAndANewAbstractMethodAreNoticed() {
+    void aMissingClassOrSupertypeAChangedSignatureAndANewAbstractMethodAreNoticed() {
         assertThat(
                         List.of(
                                 "io.rotamq.core.Missing",
+                                "io.rotamq.core.port.Clock extends java.lang.AutoCloseable",
                                 "io.rotamq.core.port.Clock millis:()I",
                                 "io.rotamq.core.port.Clock requires other:()J"))
                 .noneMatch(JavaApi::holds);
-    }
-
-    private static void assertNothingLost(String list, Set<String> current) throws IOException {
-        assertThat(Release.lines(list))
-                .filteredOn(line -> !current.contains(line))
-                .as("lost from " + list)
-                .isEmpty();
     }
 }

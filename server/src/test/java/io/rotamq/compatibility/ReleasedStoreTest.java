@@ -1,154 +1,107 @@
 package io.rotamq.compatibility;
 
-import static io.rotamq.compatibility.SampleState.login;
-import static io.rotamq.compatibility.SampleState.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
-import io.rotamq.testkit.AckPacket;
-import io.rotamq.testkit.ConnectPacket;
-import io.rotamq.testkit.Property;
-import io.rotamq.testkit.Props;
-import io.rotamq.testkit.PublishPacket;
-import io.rotamq.testkit.RawClient;
-import io.rotamq.testkit.Received;
-import io.rotamq.testkit.Type;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The store, backup and users file that the release wrote ({@link SampleState}) open whole. */
+/** The files that a release's standalone broker wrote open whole. */
 @Timeout(180)
 class ReleasedStoreTest {
     @TempDir Path directory;
     @AutoClose private CliProcess broker;
-    private RawClient publisher;
 
-    @Test
-    void theStoreOfAKilledBrokerOpensWhole() throws Exception {
-        Release.unpack(directory);
+    @ParameterizedTest
+    @EnumSource
+    void theStoreOfAKilledBrokerOpensWhole(Release release) throws Exception {
+        release.unpack("files.zip", directory);
 
-        start("data");
+        start("--data=data", SampleState.USERS);
 
-        assertWhole("retained/kept", "retained/after-backup");
+        new SampleStateReader(broker).assertWhole("retained/kept", "retained/after-backup");
     }
 
-    @Test
-    void aBackupRestoresWholeAndSurvivesAnotherRestart() throws Exception {
-        Release.unpack(directory);
+    @ParameterizedTest
+    @EnumSource
+    void aBackupRestoresWholeAndSurvivesAnotherRestart(Release release) throws Exception {
+        release.unpack("files.zip", directory);
+        restore();
+        start("--data=restored", SampleState.USERS);
+        assertThat(broker.stop()).isZero();
+        broker.close();
+
+        start("--data=restored", SampleState.USERS);
+
+        new SampleStateReader(broker).assertWhole("retained/kept");
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void streamsKeepTheirCursorsAndColdSegments(Release release) throws Exception {
+        release.unpack("streams.zip", directory);
+
+        start(SampleStreams.options("--data=data"));
+
+        new SampleStreams(broker, directory).assertWhole();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void aBackupOfStreamsRestoresWholeBesideItsColdTier(Release release) throws Exception {
+        release.unpack("streams.zip", directory);
+        restore();
+
+        start(SampleStreams.options("--data=restored"));
+
+        new SampleStreams(broker, directory).assertWhole();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void tokensKeepTheirNamesAndRolesAndARevokedOneStaysRevoked(Release release) throws Exception {
+        release.unpack("tokens.zip", directory);
+
+        start("--set=storage.enabled=false", "--set=admin.tokens-file=tokens");
+
+        assertThat(whoAmI("ops").out()).contains("\"ops\"", "\"admin\"");
+        assertThat(whoAmI("monitor").out()).contains("\"monitor\"", "\"viewer\"");
+        assertThat(whoAmI("revoked").status()).isNotZero();
+        assertThat(Cli.output("token", "list", "--file=" + directory.resolve("tokens")))
+                .containsSubsequence("ops", "admin", "monitor", "viewer")
+                .doesNotContain("revoked");
+    }
+
+    private Cli whoAmI(String name) throws IOException {
+        String token = Files.readString(directory.resolve(name + ".token")).strip();
+        return Cli.run(
+                Map.of("ROTAMQ_TOKEN", token),
+                "token",
+                "whoami",
+                "--json",
+                "--admin=" + broker.adminUrl());
+    }
+
+    private void restore() {
         Cli.output(
                 "restore",
                 directory.resolve("backup").toString(),
                 "--data=" + directory.resolve("restored"));
-        start("restored");
-        assertThat(broker.stop()).isZero();
-        broker.close();
-
-        start("restored");
-
-        assertWhole("retained/kept");
     }
 
-    private void start(String data) throws IOException {
-        broker =
-                CliProcess.broker(
-                        directory, List.of(), "--data=" + data, "--set=security.users-file=users");
-        publisher = broker.client(login(ConnectPacket.v5("publisher")));
+    private void start(String... options) throws IOException {
+        broker = CliProcess.broker(directory, List.of(), options);
+        broker.port("mqtt");
         assertThat(broker.log()).doesNotContain(" ERROR ");
-    }
-
-    private void assertWhole(String... retained) throws IOException {
-        assertThat(
-                        broker.open()
-                                .tryConnect(
-                                        ConnectPacket.v5("x")
-                                                .credentials(SampleState.USER, "wrong"))
-                                .code())
-                .isEqualTo(0x86);
-        assertQueuesAndSubscriptions();
-        assertQos2Exchanges();
-        assertWills();
-        assertBacklogsAndRules();
-        RawClient late = broker.client(login(ConnectPacket.v5("late")));
-        late.subscribe("retained/#", 1);
-        assertThat(late.receive(retained.length))
-                .allMatch(each -> each.retain() && each.text().equals("value"))
-                .map(Received::topic)
-                .containsExactlyInAnyOrder(retained);
-        late.expectNothingFrom(publisher);
-    }
-
-    private void assertQueuesAndSubscriptions() throws IOException {
-        RawClient v5 = resume(persistent("v5"));
-        v5.publish("queue/c", "own", 1);
-        publisher.publish("queue/c", "new", 1);
-        List<Received> received = v5.receive(3);
-        assertThat(received)
-                .extracting(Received::text, Received::qos, Received::dup)
-                .containsExactly(
-                        tuple("in flight", 1, true),
-                        tuple("queued", 2, false),
-                        tuple("new", 1, false));
-        assertThat(received).map(Received::identifiers).containsOnly(List.of(42L));
-        Props properties = received.get(1).properties();
-        assertThat(properties.text(Property.CONTENT_TYPE)).isEqualTo("text/plain");
-        assertThat(properties.users()).containsExactly(new Props.Pair("k", "v"));
-        assertThat(properties.number(Property.MESSAGE_EXPIRY))
-                .isGreaterThan(SampleState.CENTURY / 2);
-        assertThat(resume(login(ConnectPacket.v4("v3").resume())).receive(4))
-                .map(Received::text)
-                .startsWith("in flight", "queued")
-                .contains("own", "new");
-    }
-
-    private void assertQos2Exchanges() throws IOException {
-        RawClient sender = resume(persistent("sender"));
-        sender.publish(PublishPacket.of("once", "open").qos(2, SampleState.OPEN_PUBLISH_ID).dup());
-        sender.publish("once", "next", 2);
-        RawClient receiver = resume(persistent("receiver"));
-        receiver.await(Type.PUBREL, 1);
-        receiver.send(AckPacket.pubcomp(1));
-        assertThat(receiver.receive())
-                .extracting(Received::text, Received::packetId, Received::dup)
-                .containsExactly("open", 2, true);
-        assertThat(receiver.receive().text()).isEqualTo("next");
-    }
-
-    private void assertWills() throws IOException {
-        RawClient observer = resume(persistent("observer"));
-        assertThat(observer.receive().topic()).isEqualTo("will/connected");
-        observer.expectNothingFrom(publisher);
-        broker.client(login(ConnectPacket.v5("delayed"))); // a clean start ends the session
-        assertThat(observer.receive())
-                .extracting(Received::topic, Received::text)
-                .containsExactly("will/delayed", "lost");
-    }
-
-    private void assertBacklogsAndRules() throws IOException {
-        assertThat(Cli.output("groups", "rules", "--admin", broker.adminUrl()))
-                .containsSubsequence(
-                        "kept",
-                        "offline-members=keep",
-                        "keyed",
-                        "strategy=key_shared key=topic-level:2 backlog.max-bytes=2MiB",
-                        "max-members=7");
-        for (String share : List.of("pool", "keyed", "kept", "busy")) {
-            assertThat(resume(persistent(share)).receive(3))
-                    .as(share)
-                    .map(Received::text)
-                    .containsExactly("1", "2", "3");
-        }
-    }
-
-    private RawClient resume(ConnectPacket connect) throws IOException {
-        RawClient client = broker.open();
-        assertThat(client.connect(connect).sessionPresent()).as(connect.clientId()).isTrue();
-        return client;
     }
 }

@@ -1,31 +1,16 @@
 package io.rotamq.compatibility;
 
-import static org.awaitility.Awaitility.await;
-
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
-import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Lists the routes, status codes, JSON fields, metrics and exit statuses that a two-node cluster of
- * the build on the class path shows.
- */
+/** Probes the unversioned routes, their commands and the metrics of a two-node cluster. */
 final class RunningSurface {
     private static final String REQUESTS =
             """
@@ -88,34 +73,22 @@ final class RunningSurface {
             store inspect --store=DIR/missing
             """;
 
-    private final Set<String> lines = new TreeSet<>();
-    private final HttpClient http;
-    private final String url;
-    private final Path directory;
-
-    private RunningSurface(HttpClient http, String url, Path directory) {
-        this.http = http;
-        this.url = url;
-        this.directory = directory;
-    }
+    private RunningSurface() {}
 
     static Set<String> probe(Path directory) throws Exception {
         Files.createFile(directory.resolve("empty"));
         try (EtcdProcess etcd = EtcdProcess.start(directory);
                 CliProcess one = node("one", directory, etcd);
                 CliProcess two = node("two", directory, etcd);
-                HttpClient http = HttpClient.newHttpClient()) {
-            RunningSurface surface = new RunningSurface(http, one.adminUrl(), directory);
+                SurfaceProbe probe = new SurfaceProbe(one.adminUrl(), directory)) {
             two.port("mqtt");
-            surface.awaitText("GET /cluster", "\"reachable\":true");
+            probe.awaitMatch("/cluster", "\"reachable\":true");
             one.client(ConnectPacket.v5("member")).subscribe("$share/g/t", 1);
-            for (String request : REQUESTS.lines().toList()) {
-                surface.request(request);
-            }
-            surface.send("GET /metrics").body().lines().forEach(surface::metric);
-            COMMANDS.lines().forEach(surface::command);
-            surface.lines.add("exit " + one.stop() + " at SIGTERM");
-            return surface.lines;
+            probe.requests(REQUESTS);
+            probe.metrics("rotamq_.*");
+            probe.commands(COMMANDS);
+            probe.lines().add("exit " + one.stop() + " at SIGTERM");
+            return probe.lines();
         }
     }
 
@@ -129,63 +102,5 @@ final class RunningSurface {
                 "--set=cluster.node=" + name,
                 "--set=cluster.link.port=" + FreePort.take(),
                 "--set=cluster.etcd.endpoints=" + etcd.endpoint());
-    }
-
-    private void awaitText(String request, String text) {
-        await().atMost(Duration.ofSeconds(60)).until(() -> send(request).body().contains(text));
-    }
-
-    private void request(String request) throws Exception {
-        HttpResponse<String> response = send(request);
-        lines.add("route " + request + " -> " + response.statusCode());
-        if (response.body().startsWith("{")) {
-            String route = request.replaceFirst(" \\{.*", "");
-            fields("json " + route + " $", new JsonMapper().readTree(response.body()));
-        }
-    }
-
-    /** A null says nothing about the field's type. */
-    private void fields(String path, JsonNode node) {
-        lines.add(node.isNull() ? path : path + " " + node.getNodeType());
-        node.properties().forEach(field -> fields(path + "." + field.getKey(), field.getValue()));
-        if (node.isArray()) {
-            node.values().forEach(item -> fields(path + "[]", item));
-        }
-    }
-
-    /** Types, and series with their labels; the JVM's label values depend on the JVM. */
-    private void metric(String line) {
-        if (line.startsWith("# TYPE ")) {
-            lines.add("metric " + line.substring("# TYPE ".length()));
-        } else if (!line.startsWith("#") && line.contains("{")) {
-            String series = line.substring(0, line.lastIndexOf(' '));
-            lines.add(
-                    "metric "
-                            + (line.startsWith("rotamq_")
-                                    ? series
-                                    : series.replaceAll("=\"[^\"]*\"", "")));
-        }
-    }
-
-    private void command(String command) {
-        String[] arguments = Stream.of(command.split(" ")).map(this::expand).toArray(String[]::new);
-        lines.add("exit " + Cli.run(arguments).status() + " " + command);
-    }
-
-    private HttpResponse<String> send(String request) throws Exception {
-        String[] parts = request.split(" ", 3);
-        return http.send(
-                HttpRequest.newBuilder(URI.create(url + parts[1]))
-                        .header("Content-Type", "application/json")
-                        .method(
-                                parts[0],
-                                HttpRequest.BodyPublishers.ofString(
-                                        parts.length > 2 ? expand(parts[2]) : ""))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    private String expand(String text) {
-        return text.replace("URL", url).replace("DIR", directory.toString());
     }
 }

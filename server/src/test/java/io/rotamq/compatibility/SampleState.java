@@ -16,11 +16,12 @@ import java.util.List;
 
 /**
  * Has the build on the class path write one of each kind of persistent state, which {@link
- * ReleasedStoreTest} reads back. Nothing in it expires for a century.
+ * SampleStateReader} reads back. Nothing in it expires for a century.
  */
 final class SampleState {
     static final long CENTURY = 100L * 365 * 24 * 3_600;
     static final int OPEN_PUBLISH_ID = 77;
+    static final String USERS = "--set=security.users-file=users";
 
     /** Names may have colons and letters outside ASCII. */
     static final String USER = "plant:jürgen";
@@ -33,23 +34,39 @@ final class SampleState {
         this.publisher = broker.client(login(ConnectPacket.v5("publisher")));
     }
 
-    /** Writes {@code users}, {@code backup} and {@code data}, which has both tables and a WAL. */
-    static void write(Path directory) throws Exception {
-        Cli.output("passwd", directory.resolve("users").toString(), USER);
-        try (CliProcess broker =
-                CliProcess.broker(directory, List.of(), "--set=security.users-file=users")) {
-            SampleState state = new SampleState(broker);
-            state.queues();
-            state.qos2();
-            state.wills();
-            state.groups();
-            state.retain("retained/kept", "value");
-            state.retain("retained/cleared", "value");
-            state.retain("retained/cleared", "");
-            Cli.output(
-                    "backup", directory.resolve("backup").toString(), "--admin", broker.adminUrl());
-            state.retain("retained/after-backup", "value");
+    /** Writes a users file, a backup, and a data directory that has both tables and a WAL. */
+    static List<String> write(Path directory) throws Exception {
+        writeUsers(directory);
+        try (CliProcess broker = CliProcess.broker(directory, List.of(), USERS)) {
+            SampleState state = fill(broker);
+            backUp(broker, directory.resolve("backup"));
+            state.changeAfterBackup();
         }
+        return List.of("data", "backup", "users");
+    }
+
+    static void writeUsers(Path directory) {
+        Cli.output("passwd", directory.resolve("users").toString(), USER);
+    }
+
+    static SampleState fill(CliProcess broker) throws IOException {
+        SampleState state = new SampleState(broker);
+        state.queues();
+        state.qos2();
+        state.wills();
+        state.groups();
+        state.retain("retained/kept", "value");
+        state.retain("retained/cleared", "value");
+        state.retain("retained/cleared", "");
+        return state;
+    }
+
+    static void backUp(CliProcess broker, Path target) throws IOException {
+        Cli.output("backup", target.toString(), "--admin", broker.adminUrl());
+    }
+
+    void changeAfterBackup() {
+        retain("retained/after-backup", "value");
     }
 
     static ConnectPacket login(ConnectPacket connect) {

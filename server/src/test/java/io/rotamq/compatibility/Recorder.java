@@ -1,0 +1,49 @@
+package io.rotamq.compatibility;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Records the fixtures of the build that is on the class path. */
+final class Recorder {
+    private Recorder() {}
+
+    /** Writes files into an empty directory, and returns the names of those to keep. */
+    private interface Sample {
+        List<String> write(Path directory) throws Exception;
+    }
+
+    /**
+     * Records the build.
+     *
+     * @param arguments its {@code lib} directory, the output directory, and an empty directory
+     */
+    public static void main(String... arguments) throws Exception {
+        Path output = Files.createDirectories(Path.of(arguments[1]));
+        Path scratch = Path.of(arguments[2]).toAbsolutePath();
+        Files.write(
+                output.resolve("java-api.txt"), JavaApi.usedAcrossModules(Path.of(arguments[0])));
+        Files.write(output.resolve("settings.txt"), CommandSurface.settings());
+        Files.write(output.resolve("setting-values.txt"), CommandSurface.acceptedValues());
+        Files.write(output.resolve("flags.txt"), CommandSurface.flags());
+        Files.write(output.resolve("running.txt"), RunningSurface.probe(empty(scratch)));
+        Files.write(output.resolve("api.txt"), ApiSurface.probe(empty(scratch)));
+        record(SampleState::write, scratch, output.resolve("files.zip"));
+        record(SampleStreams::write, scratch, output.resolve("streams.zip"));
+        record(SampleTokens::write, scratch, output.resolve("tokens.zip"));
+        record(SampleCheckpoints::write, scratch, output.resolve("worker.zip"));
+        record(
+                directory -> SampleCluster.write(directory, output.resolve("replication.txt")),
+                scratch,
+                output.resolve("replicated.zip"));
+    }
+
+    private static void record(Sample sample, Path scratch, Path archive) throws Exception {
+        Path directory = empty(scratch);
+        Archives.pack(directory, sample.write(directory), archive);
+    }
+
+    private static Path empty(Path scratch) throws Exception {
+        return Files.createTempDirectory(scratch, "sample");
+    }
+}

@@ -1,0 +1,66 @@
+package io.rotamq.compatibility;
+
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
+
+import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.server.cli.Cli;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a release's replicated cluster stored ({@link SampleCluster}) opens whole. */
+@Timeout(300)
+class ReleasedClusterTest {
+    private static final String HOST = "127.0.0.1";
+
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void dataDirectoriesOpenWholeWithTheReleasesRecordsInEtcd(Release release) throws Exception {
+        release.unpack("replicated.zip", directory);
+        try (EtcdProcess etcd = SampleCluster.restoreEtcd(directory);
+                SampleCluster cluster = new SampleCluster(directory)) {
+            cluster.start(etcd, HOST);
+
+            cluster.assertWhole("retained/kept", "retained/after-backup");
+            release.assertNothingLost("replication.txt", cluster.probe());
+        }
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void dataDirectoriesOpenWholeWithAnEmptyEtcd(Release release) throws Exception {
+        release.unpack("replicated.zip", directory);
+
+        assertWholeWithAnEmptyEtcd("retained/kept", "retained/after-backup");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void backupsRestoreWhole(Release release) throws Exception {
+        release.unpack("replicated.zip", directory);
+        for (String node : SampleCluster.NODES) {
+            Path data = directory.resolve(node);
+            Files.move(data, directory.resolve(node + ".lost"));
+            Cli.output("restore", data + ".backup", "--data=" + data);
+        }
+
+        assertWholeWithAnEmptyEtcd("retained/kept");
+    }
+
+    private void assertWholeWithAnEmptyEtcd(String... retained) throws Exception {
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                SampleCluster cluster = new SampleCluster(directory)) {
+            cluster.start(etcd, HOST);
+
+            cluster.assertWhole(retained);
+        }
+    }
+}
