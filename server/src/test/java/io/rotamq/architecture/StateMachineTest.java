@@ -9,29 +9,36 @@ import org.junit.jupiter.api.Test;
 /** Durable state has one way to change, so that recovery cannot have another. */
 class StateMachineTest {
     @Test
-    void onlyTheReplayOfAChangeAltersASession() {
+    void onlyApplyingAChangeAltersASession() {
         assertThat(
                         callers(
-                                "Inflight#(add|remove)|SendQueue#(add|remove.*)|SubscriptionBook#(put|remove)"
-                                    + "|SessionState#describe|RetainedReplay#(sent|recordedAs)"
-                                    + "|Diary#(open|placed|spareDeliveries|oweRetained|close)"))
-                .allMatch(caller -> caller.matches("Change\\$\\w+#replay|SessionState#describe"));
-        assertThat(callers("Change(\\$\\w+)?#replay")).containsOnly("SessionState#replay");
+                                "InflightTable#(add|remove)|SendQueue#(add|remove.*)"
+                                    + "|SessionSubscriptions#(put|remove)"
+                                    + "|SessionState#update|RetainedReplay#(sent|recordedAs)"
+                                    + "|SessionRecordWriter#(open|advanceSequence|deleteDeliveriesSingly"
+                                    + "|markReplayRecorded|close)"))
+                .allMatch(
+                        caller -> caller.matches("SessionChange\\$\\w+#apply|SessionState#update"));
+        assertThat(callers("SessionChange(\\$\\w+)?#apply")).containsOnly("SessionState#apply");
     }
 
     @Test
     void onlyAChangeThatIsExecutedWritesRecordsOfASession() {
         assertThat(
                         callers(
-                                "Diary#(session|(un)?subscribed|inbound|waits|sent|received|gone|retained.*|ends|erase)"))
-                .allMatch(caller -> caller.matches("Change\\$\\w+#write|Diary#\\w+"));
-        assertThat(callers("Change(\\$\\w+)?#write")).containsOnly("SessionState#execute");
+                                "SessionRecordWriter#(session|(un)?subscribed|inbound|queued|sent"
+                                        + "|pubrecReceived|removed|replay.*|ended|erase)"))
+                .allMatch(
+                        caller ->
+                                caller.matches(
+                                        "SessionChange\\$\\w+#write|SessionRecordWriter#\\w+"));
+        assertThat(callers("SessionChange(\\$\\w+)?#write")).containsOnly("SessionState#execute");
     }
 
     @Test
-    void handlersDecideAndCarryOutNothing() {
-        assertThat(callers("SessionState#(execute|replay)"))
-                .noneMatch(caller -> caller.startsWith("Handlers#"));
+    void commandsDecideAndCarryOutNothing() {
+        assertThat(callers("SessionState#(execute|apply)"))
+                .noneMatch(caller -> caller.startsWith("SessionCommands#"));
     }
 
     @Test

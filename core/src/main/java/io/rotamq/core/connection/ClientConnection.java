@@ -8,6 +8,7 @@ import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Publisher;
@@ -101,7 +102,7 @@ public final class ClientConnection implements AttachedClient {
             receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         } else {
             timer.received();
-            state.session().puback(packetId, ReasonCode.SUCCESS);
+            AckHandler.puback(state.session(), packetId, ReasonCode.SUCCESS);
         }
     }
 
@@ -114,10 +115,10 @@ public final class ClientConnection implements AttachedClient {
     private void receive(Packet packet, ConnectionState peer) {
         switch (packet) {
             case Publish publish -> publishes(peer).receive(publish);
-            case Puback(var id, var code, var _) -> peer.session().puback(id, code);
-            case Pubrec(var id, var code, var _) -> peer.session().pubrec(id, code);
+            case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
+            case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
             case Pubrel pubrel -> publishes(peer).release(pubrel);
-            case Pubcomp pubcomp -> peer.session().pubcomp(pubcomp.packetId());
+            case Pubcomp pubcomp -> AckHandler.pubcomp(peer.session(), pubcomp.packetId());
             case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, this);
             case Unsubscribe unsubscribe -> subscribes.unsubscribe(unsubscribe, peer, this);
             case Pingreq _ -> transport.send(Pingresp.INSTANCE);

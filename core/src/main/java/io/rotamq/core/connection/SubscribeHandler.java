@@ -234,7 +234,7 @@ public final class SubscribeHandler {
     private void replay(List<Subscription> subscriptions, Session session) {
         for (Subscription subscription : subscriptions) {
             TopicFilter filter = subscription.filter().filter();
-            session.replay(subscription, retained.matching(filter));
+            session.subscriptionEditor().replay(subscription, retained.matching(filter));
         }
     }
 
@@ -265,7 +265,7 @@ public final class SubscribeHandler {
             SubscriptionFilter filter = SubscriptionFilter.parse(text);
             if (filter == null) {
                 codes.add(ReasonCode.TOPIC_FILTER_INVALID);
-            } else if (peer.session().unsubscribe(filter)) {
+            } else if (peer.session().subscriptionEditor().unsubscribe(filter)) {
                 codes.add(ReasonCode.SUCCESS);
             } else {
                 codes.add(ReasonCode.NO_SUBSCRIPTION_EXISTED);
@@ -407,7 +407,9 @@ public final class SubscribeHandler {
             case StreamSubscribe.Admission.Durable() -> qos = Math.min(qos, 1);
             case StreamSubscribe.Admission.Ordinary() -> {}
         }
-        return switch (peer.session().subscribe(filter, request, qos, identifier, keys)) {
+        return switch (peer.session()
+                .subscriptionEditor()
+                .subscribe(filter, request, qos, identifier, keys)) {
             case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
             case NO_MEMORY -> Answer.EXHAUSTED;
             case GROUP_FULL -> {
@@ -442,7 +444,8 @@ public final class SubscribeHandler {
         Session session = peer.session();
         int qos = grantedQos(request);
         SubscribeResult outcome =
-                session.subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS);
+                session.subscriptionEditor()
+                        .subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS);
         if (outcome == SubscribeResult.NO_MEMORY) {
             return Answer.EXHAUSTED;
         }

@@ -50,7 +50,7 @@ final class SubscriptionRollback {
         for (Map.Entry<Integer, SubscriptionFilter> each : created.entrySet()) {
             String reason = cluster.refusal(session.clientId(), each.getValue());
             if (reason != null && !codes.get(each.getKey()).isError()) {
-                session.unsubscribe(each.getValue());
+                session.subscriptionEditor().unsubscribe(each.getValue());
                 codes.set(each.getKey(), ReasonCode.QUOTA_EXCEEDED);
                 details = Details.reason(reason);
                 meter.refuse(

@@ -72,9 +72,10 @@ public final class SessionAuthorization {
                 meter.event(REVOKED, client, reason + ": " + subscription.filter());
             }
         }
-        session.revoke(
-                filter -> revoked.contains(filter) || denial(client, filter) != null,
-                topic -> !mayReceive(session, client, topic));
+        session.subscriptionEditor()
+                .revoke(
+                        filter -> revoked.contains(filter) || denial(client, filter) != null,
+                        topic -> !mayReceive(session, client, topic));
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
     }

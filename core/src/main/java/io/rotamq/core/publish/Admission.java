@@ -39,7 +39,7 @@ public final class Admission {
         for (Group group : match.groups()) {
             if (dispatcher.refuses(group, message)) {
                 if (counted) {
-                    group.countRefusal(DropReason.BACKLOG_REJECTED);
+                    group.drops().count(DropReason.BACKLOG_REJECTED);
                 }
                 return Refused.BACKLOG_FULL;
             }
@@ -50,7 +50,7 @@ public final class Admission {
         if (isExhausted(match, message.topic())) {
             if (counted) {
                 for (Group group : match.groups()) {
-                    group.countRefusal(DropReason.MEMORY);
+                    group.drops().count(DropReason.MEMORY);
                 }
                 memory.refused();
             }

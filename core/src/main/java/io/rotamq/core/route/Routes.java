@@ -6,9 +6,8 @@ import io.rotamq.core.port.SharingPermission;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.retry.FailureCounts;
-import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupMembers;
 import io.rotamq.core.share.KeyOwnerResolver;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.GroupSources;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes {
     /** Held from the check of a group's member limit until the new member has joined. */
-    public final Object admission = new Object();
+    private final Object admission = new Object();
 
     private final TopicTrie<Route> trie;
     private final AtomicLong generations = new AtomicLong();
@@ -140,10 +140,11 @@ public final class Routes {
         announcer.plain(filter, shard, true);
     }
 
-    public void countPersistent(Subscription subscription, int change) {
-        if (subscription.session().isDurable() && subscription.grant().qos() > 0) {
-            announcer.persistent(subscription.filter().filter(), change);
-        }
+    /**
+     * Announces a change in the number of a filter's plain subscriptions whose messages are stored.
+     */
+    public void countPersistent(TopicFilter filter, int change) {
+        announcer.persistent(filter, change);
     }
 
     public void removeShard(TopicFilter filter, int shard) {
@@ -160,10 +161,22 @@ public final class Routes {
         trie.update(filter, route -> route == null ? null : route.withoutPeer(slot));
     }
 
+    /** Checks a group's member limit and joins it, without another shard's join in between. */
+    public <T> T withAdmissionLock(Supplier<T> checkAndJoin) {
+        synchronized (admission) {
+            return checkAndJoin.get();
+        }
+    }
+
     /** Adds a local session to a group, which is created if necessary. */
-    public Member join(SubscriptionFilter filter, Session session, Grant grant, KeyFilter keys) {
+    public Member join(SubscriptionFilter filter, Recipient session, Grant grant, KeyFilter keys) {
         Member member =
-                admit(filter, session, grant, keys, created -> created.group().join(created));
+                admit(
+                        filter,
+                        session,
+                        grant,
+                        keys,
+                        created -> created.group().members().join(created));
         announcer.present(member);
         sources.membersChanged(member.group().toString());
         return member;
@@ -172,7 +185,7 @@ public final class Routes {
     /**
      * Adds a session of any node to a group, which is created if necessary.
      *
-     * @param admits must {@linkplain Group#admit admit} the new member to its group
+     * @param admits must {@linkplain GroupMembers#admit admit} the new member to its group
      */
     public Member admit(
             SubscriptionFilter filter,
@@ -262,7 +275,7 @@ public final class Routes {
         trie.update(
                 group.filter(),
                 route -> {
-                    last[0] = group.leave(member);
+                    last[0] = group.members().leave(member);
                     if (!last[0]) {
                         return route;
                     }

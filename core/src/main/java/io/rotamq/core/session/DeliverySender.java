@@ -90,19 +90,6 @@ final class DeliverySender {
         }
     }
 
-    /** Measures and traces the acknowledgement that ends a delivery. */
-    void acknowledged(InflightDelivery delivery, ReasonCode code) {
-        if (delivery.sentAt != 0) { // 0 if it was sent before a restart or a migration
-            LatencyRecorder latencies = port.meter().latencies();
-            latencies.record(Latency.ACK, (int) latencies.now() - delivery.sentAt);
-        }
-        if (state.isTraced(delivery.message)) {
-            String qos2 = code.isError() ? "PUBREC" : "PUBCOMP";
-            state.trace(delivery)
-                    .acknowledged(delivery.qos == 1 ? "PUBACK" : qos2, delivery.packetId, code);
-        }
-    }
-
     /** Call after opening the window, which clears its blocked flag. */
     void windowOpened(Connection to) {
         blocked = false;
@@ -182,18 +169,6 @@ final class DeliverySender {
     private void recordLatency(Message message) {
         LatencyRecorder latencies = port.meter().latencies();
         latencies.record(Latency.DELIVERY, message.age(latencies.now()));
-    }
-
-    void countAck(InflightDelivery delivery, ReasonCode reasonCode) {
-        Member member = delivery.member;
-        if (reasonCode.isError()) {
-            drop(DropReason.NEGATIVE_ACK, member, delivery.message);
-            if (member != null) {
-                member.tally().countRefused();
-            }
-        } else if (member != null) {
-            member.tally().countAcknowledged();
-        }
     }
 
     /** Answers a PUBREC with PUBREL, once the PUBREC is committed if the delivery is stored. */

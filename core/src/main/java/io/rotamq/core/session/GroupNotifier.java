@@ -38,7 +38,7 @@ final class GroupNotifier {
     void refreshRotations() {
         forEach(
                 member -> {
-                    member.group().refresh(member);
+                    member.group().members().refresh(member);
                     routes.memberChanged(member);
                 });
     }

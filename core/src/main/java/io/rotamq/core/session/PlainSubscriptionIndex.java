@@ -109,9 +109,9 @@ public final class PlainSubscriptionIndex {
         TopicFilter filter = subscription.filter().filter();
         Ranks<Subscription> after =
                 trie.update(filter, before -> with(without(before, replaced), subscription));
-        routes.countPersistent(subscription, 1);
+        countPersistent(subscription, 1);
         if (replaced != null) {
-            routes.countPersistent(replaced, -1);
+            countPersistent(replaced, -1);
         }
         if (after != null && after.size() == 1) {
             routes.addShard(filter, shard);
@@ -142,7 +142,13 @@ public final class PlainSubscriptionIndex {
         if (after == null) {
             routes.removeShard(filter, shard);
         }
-        routes.countPersistent(subscription, -1);
+        countPersistent(subscription, -1);
+    }
+
+    private void countPersistent(Subscription subscription, int change) {
+        if (subscription.session().isDurable() && subscription.grant().qos() > 0) {
+            routes.countPersistent(subscription.filter().filter(), change);
+        }
     }
 
     private PlainSubscriber[] resolve(TopicName topic) {

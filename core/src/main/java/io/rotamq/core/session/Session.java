@@ -1,14 +1,12 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.index.Replay;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
@@ -16,19 +14,14 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Window;
-import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.mqtt.topic.TopicName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +35,12 @@ public final class Session implements Recipient, LogSubject {
 
     private static final long UNLIMITED = Long.MAX_VALUE;
 
+    final SessionPort port;
+    final Outbox outbox;
+
     private final String clientId;
-    private final SessionPort port;
     private final Routes routes;
     private final SessionMemory memory;
-    private final Outbox outbox;
     private final SessionState state;
     private final SessionSubscriptions subscriptions;
     private final GroupNotifier groups;
@@ -151,7 +145,7 @@ public final class Session implements Recipient, LogSubject {
     }
 
     public SourceDeliveries sourceDeliveries() {
-        return outbox.sourceDeliveries();
+        return new SourceDeliveries(this, port, outbox, outbox.sender);
     }
 
     public SessionMemory memory() {
@@ -207,17 +201,17 @@ public final class Session implements Recipient, LogSubject {
 
     /** Whether a publish must be refused because it could not be queued here; any thread. */
     boolean lacksMemory() {
-        return outbox.limits().lacksMemory();
+        return outbox.limits.lacksMemory();
     }
 
     /** Message memory of its queued and in-flight deliveries. */
     public long heldBytes() {
-        return outbox.limits().heldBytes();
+        return outbox.limits.heldBytes();
     }
 
     /** Applies its overflow policy if it holds more than {@code share} bytes. */
     public void trim(long share) {
-        outbox.limits().trim(share);
+        outbox.limits.trim(share);
     }
 
     /** The number of queued deliveries. */
@@ -277,7 +271,7 @@ public final class Session implements Recipient, LogSubject {
     public void abandon() {
         suspended = false;
         DispatchFence fence = outbox.fence(groups.orderedGroups());
-        outbox.offerToGroups();
+        outbox.unfinished.offerToGroups();
         outbox.close();
         groups.refreshRotations();
         groups.requestDispatch();
@@ -289,7 +283,7 @@ public final class Session implements Recipient, LogSubject {
      */
     public void policyChanged(Member member) {
         if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
-            outbox.reconsider(member);
+            outbox.unfinished.returnOffline(member);
         }
     }
 
@@ -357,37 +351,22 @@ public final class Session implements Recipient, LogSubject {
             long epoch,
             @Nullable KeyLock keyLock,
             @Nullable MessageRef ref) {
-        if (ref != null || !outbox.trySend(member, grant, message, epoch, keyLock)) {
-            outbox.deliverShared(
-                    member, epoch, new QueuedDelivery(message, grant, member, keyLock, ref));
-        }
+        SharedDeliveries.deliver(this, member, grant, message, epoch, keyLock, ref);
     }
 
     /** Returns an unused credit that was claimed under {@code epoch}. */
     public void unclaim(long epoch) {
-        outbox.unclaim(epoch);
+        SharedDeliveries.unclaim(outbox, epoch);
     }
 
     /** Another member has taken a delivery that this session offered. */
     public void offerTaken(RedeliveryOffer offer) {
-        outbox.offerTaken(offer);
-    }
-
-    public void puback(int packetId, ReasonCode reasonCode) {
-        outbox.puback(packetId, reasonCode);
-    }
-
-    public void pubrec(int packetId, ReasonCode reasonCode) {
-        outbox.pubrec(packetId, reasonCode);
-    }
-
-    public void pubcomp(int packetId) {
-        outbox.pubcomp(packetId);
+        outbox.unfinished.offerTaken(offer);
     }
 
     /** Sends the deliveries that were waiting for a commit. */
     public void sendCommitted() {
-        outbox.sendCommitted();
+        outbox.sender.sendCommitted();
     }
 
     /** The socket has become writable again. */
@@ -396,39 +375,13 @@ public final class Session implements Recipient, LogSubject {
         creditAvailable();
     }
 
-    /** Sends retained messages to a new subscription, as fast as the client takes them. */
-    public void replay(Subscription subscription, Replay<Message> retained) {
-        outbox.replay(subscription.filter(), retained, subscription.grant());
-    }
-
     public @Nullable Subscription subscription(SubscriptionFilter filter) {
         return subscriptions.get(filter);
     }
 
-    /**
-     * Adds or replaces a subscription.
-     *
-     * @param keys the routing keys that the session accepts as a member of a group
-     */
-    public SubscribeResult subscribe(
-            SubscriptionFilter filter,
-            SubscribeRequest options,
-            int qos,
-            int identifier,
-            KeyFilter keys) {
-        Grant grant =
-                Grant.of(
-                        qos,
-                        options.noLocal(),
-                        options.retainAsPublished(),
-                        identifier,
-                        routes.nextGeneration());
-        if (!filter.isShared()) {
-            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
-        }
-        synchronized (routes.admission) {
-            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
-        }
+    /** The operations that change its subscriptions. */
+    public SubscriptionEditor subscriptionEditor() {
+        return new SubscriptionEditor(state, outbox, groups, routes);
     }
 
     /** The operations that migrate this session to or from another node. */
@@ -447,7 +400,7 @@ public final class Session implements Recipient, LogSubject {
 
     /** The operations that rebuild this session from stored or migrated records. */
     public SessionRestorer restorer() {
-        return outbox.restorer();
+        return new SessionRestorer(port, state, outbox.replays);
     }
 
     /**
@@ -459,50 +412,10 @@ public final class Session implements Recipient, LogSubject {
         outbox.schedulePurgeIfNeeded();
         return () -> {
             if (!hasEnded()) {
-                outbox.offerToGroups();
+                outbox.unfinished.offerToGroups();
             }
             fence.lift();
         };
-    }
-
-    /** Removes a subscription; false if there was none [MQTT-3.10.4-1]. */
-    public boolean unsubscribe(SubscriptionFilter filter) {
-        CommandResult<Subscription> decision = SessionCommands.unsubscribe(state, filter);
-        if (decision == null) {
-            return false;
-        }
-        Member member = decision.reply().member();
-        if (member == null) {
-            state.execute(decision);
-            outbox.stopReplay(filter);
-        } else {
-            Group group = member.group();
-            DispatchFence fence =
-                    outbox.fence(group.ordersAcrossMembers() ? List.of(group) : List.of());
-            state.execute(decision);
-            outbox.leave(member);
-            fence.lift();
-        }
-        return true;
-    }
-
-    /**
-     * Removes the subscriptions and deliveries that the client may no longer have. Messages of
-     * groups go to other members. Deliveries sent on the current connection stay in flight.
-     *
-     * @param deniedTopic asked about plain deliveries, after the subscriptions were removed
-     */
-    public void revoke(
-            Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
-        List<SubscriptionFilter> denied =
-                subscriptions().stream().map(Subscription::filter).filter(deniedFilter).toList();
-        DispatchFence fence = outbox.fence(denied.isEmpty() ? List.of() : groups.orderedGroups());
-        for (SubscriptionFilter filter : denied) {
-            state.execute(new SessionChange.SubscriptionRemoved(filter));
-            outbox.stopReplay(filter);
-        }
-        outbox.unfinished().revoke(deniedFilter, deniedTopic);
-        fence.lift();
     }
 
     /** Tells the groups with a backlog that this session has credit again. */

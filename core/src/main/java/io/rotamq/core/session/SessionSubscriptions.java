@@ -62,7 +62,7 @@ final class SessionSubscriptions {
             return subscription.member();
         }
         Group group = group(filter);
-        return group == null ? null : group.formerMember(session, grant);
+        return group == null ? null : group.members().formerMember(session, grant);
     }
 
     private @Nullable Group group(SubscriptionFilter filter) {
@@ -80,7 +80,7 @@ final class SessionSubscriptions {
     /** Whether the filter's group, if there is one, accepts another member. */
     boolean groupAccepts(SubscriptionFilter filter) {
         Group group = group(filter);
-        return group == null || group.acceptsMember(session.clientId());
+        return group == null || group.members().accepts(session.clientId());
     }
 
     /**
@@ -92,7 +92,7 @@ final class SessionSubscriptions {
         Group group = group(filter);
         return routes.permission().refuses(filter)
                 || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
-                || (group != null && group.isAtMemberLimit())
+                || (group != null && group.members().isAtLimit())
                 || subscriptions.size() >= settings.limits().maximumSubscriptions()
                 || memory.isOverBudget();
     }
@@ -117,7 +117,7 @@ final class SessionSubscriptions {
         Member member = before == null ? null : before.member();
         if (member != null) {
             memory.remove(member.keys().size());
-            member.group().resubscribe(member, grant, keys);
+            member.group().members().resubscribe(member, grant, keys);
             routes.memberChanged(member);
         } else if (filter.isShared()) {
             member = routes.join(filter, session, grant, keys);

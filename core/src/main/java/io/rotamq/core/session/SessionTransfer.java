@@ -65,7 +65,7 @@ public final class SessionTransfer {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         subscriptions.values().forEach(each -> builder.subscription(each.record(Luggage.SESSION)));
         state.inbound.stream().forEach(builder::inbound);
-        outbox.pack(builder);
+        outbox.unfinished.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
         Luggage.Past history = known.past(horizon);
@@ -130,7 +130,7 @@ public final class SessionTransfer {
 
     /** Call before {@link #snapshotAccepted} if it is unknown which snapshot the other node has. */
     public void keepPlainMessages() {
-        outbox.unfinished().excludePlainFromSnapshot();
+        outbox.unfinished.excludePlainFromSnapshot();
     }
 
     /** Its QoS 2 messages whose publish is not committed, and would be repeated after a crash. */
@@ -158,38 +158,38 @@ public final class SessionTransfer {
         plain.forEach(each -> addQueued(builder, each));
         return new QueuedMessages(
                 builder.messagesOnly(MigrationState.TRANSFERRED),
-                () -> outbox.unfinished().removeForwarded(plain));
+                () -> outbox.unfinished.removeForwarded(plain));
     }
 
     /** Records whether another node may have a copy, and the pending will. */
     public void migrationState(MigrationState migrationState, @Nullable Will will) {
         state.migrationState(migrationState, will);
         if (migrationState == MigrationState.LOCAL) {
-            outbox.unfinished().snapshotRejected();
+            outbox.unfinished.snapshotRejected();
         }
     }
 
     /** Notes that a snapshot was sent to another node before the restart. */
     public void markSnapshotSent() {
-        outbox.unfinished().snapshotted();
+        outbox.unfinished.snapshotted();
     }
 
     /** The other node has the snapshot; later group messages return to their groups. */
     public void snapshotAccepted() {
-        outbox.unfinished().snapshotAccepted();
+        outbox.unfinished.snapshotAccepted();
         freeze();
-        outbox.unfinished().returnShared();
+        outbox.unfinished.returnShared();
     }
 
     /** It is unknown whether another node has the snapshot, if one was taken. */
     public void snapshotInDoubt() {
-        outbox.unfinished().snapshotInDoubt();
+        outbox.unfinished.snapshotInDoubt();
     }
 
     /** Removes the queued plain messages, for the node that owns the client's session now. */
     public Luggage takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        outbox.unfinished().movePlainTo(builder);
+        outbox.unfinished.movePlainTo(builder);
         return builder.messagesOnly(migrationState);
     }
 
@@ -197,7 +197,7 @@ public final class SessionTransfer {
     public void unsubscribePlain() {
         List.copyOf(subscriptions.values()).stream()
                 .filter(each -> each.member() == null)
-                .forEach(each -> session.unsubscribe(each.filter()));
+                .forEach(each -> session.subscriptionEditor().unsubscribe(each.filter()));
     }
 
     /** The session now lives on another node, and receives nothing more here. */

@@ -89,6 +89,6 @@ public final class SourceDeliveries {
 
     private void settle(long epoch, DeliveryListener listener, Outcome outcome) {
         listener.settled(outcome);
-        outbox.unclaim(epoch);
+        SharedDeliveries.unclaim(outbox, epoch);
     }
 }

@@ -80,7 +80,7 @@ final class UnfinishedDeliveries {
         boolean ordered = member.group().ordersAcrossMembers();
         DispatchFence fence =
                 new DispatchFence(
-                        port,
+                        port::resumeDispatch,
                         ordered ? List.of(member.group()) : List.of(),
                         DispatchFence.NO_EPOCH,
                         0);
@@ -154,7 +154,10 @@ final class UnfinishedDeliveries {
         returns.send();
     }
 
-    /** Removes the deliveries that the client may no longer receive; see {@link Session#revoke}. */
+    /**
+     * Removes the deliveries that the client may no longer receive; see {@link
+     * SubscriptionEditor#revoke}.
+     */
     void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         Predicate<Member> deniedMember =
                 m ->
@@ -200,6 +203,42 @@ final class UnfinishedDeliveries {
                             delivery.message,
                             session.clientId());
         }
+    }
+
+    void offerTaken(RedeliveryOffer offer) {
+        InflightDelivery delivery = inflight.get(offer.packetId());
+        if (delivery != null && delivery.offer == offer) {
+            removeTaken(delivery);
+        }
+    }
+
+    /** Removes an offered delivery that another member has taken. */
+    void removeTaken(InflightDelivery delivery) {
+        state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
+        if (delivery.member != null) {
+            delivery.member.tally().countRedispatched();
+        }
+    }
+
+    /**
+     * Adds all deliveries to the snapshot, in order. Those that other members have taken are
+     * removed instead, and open offers are cancelled.
+     */
+    void addTo(SnapshotBuilder builder) {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            RedeliveryOffer offer = o.offer;
+            o.offer = null;
+            if (offer == null || offer.reclaim()) {
+                SessionTransfer.addInFlight(builder, o);
+            } else {
+                removeTaken(o);
+            }
+            if (offer != null && o.member != null) {
+                port.requestDispatch(o.member.group());
+            }
+        }
+        queue.forEach(each -> SessionTransfer.addQueued(builder, each));
+        snapshotted();
     }
 
     /** Notes that all current deliveries are in a snapshot for another node. */

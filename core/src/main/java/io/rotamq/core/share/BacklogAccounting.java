@@ -23,7 +23,8 @@ final class BacklogAccounting {
     /** Drops the entry and counts that, unless the member that offered it has resumed it. */
     void discard(Group group, BacklogEntry entry, DropReason reason) {
         if (entry.take()) {
-            group.dropMessage(reason, meter, entry.message(), null, entry.message().topic());
+            group.drops()
+                    .dropMessage(reason, meter, entry.message(), null, entry.message().topic());
             port.drop(entry.ref());
             endPreviousDelivery(entry);
         } else {
@@ -67,7 +68,7 @@ final class BacklogAccounting {
      * a new publish cannot overtake it.
      */
     void dequeued(Group group, BacklogEntry entry) {
-        group.removePending(entry.message());
+        group.pending.remove(entry.message());
         memory.release(BacklogEntry.cost(entry.message()));
     }
 }

@@ -104,7 +104,7 @@ final class BacklogLimiter {
         if (backpressure == null) {
             backpressure = new Backpressure();
             queue.backpressure = backpressure;
-            group.keyBackpressures().put(queue.key(), backpressure);
+            group.keyBackpressure.byKey().put(queue.key(), backpressure);
         }
         return backpressure;
     }
@@ -114,7 +114,7 @@ final class BacklogLimiter {
         Backpressure backpressure = queue.backpressure;
         if (backpressure != null && queue.size() <= lowWater(group)) {
             queue.backpressure = null;
-            group.keyBackpressures().remove(queue.key());
+            group.keyBackpressure.byKey().remove(queue.key());
             release(backpressure);
         }
     }
@@ -139,8 +139,11 @@ final class BacklogLimiter {
         BacklogLimits limits = group.settings().backlog();
         group.backpressure().startTimer(port.now());
         limit(group.backpressure(), limits);
-        if (group.hasKeyBackpressure()) {
-            group.keyBackpressures().values().forEach(backpressure -> limit(backpressure, limits));
+        if (!group.keyBackpressure.isEmpty()) {
+            group.keyBackpressure
+                    .byKey()
+                    .values()
+                    .forEach(backpressure -> limit(backpressure, limits));
         }
     }
 
@@ -156,10 +159,10 @@ final class BacklogLimiter {
      * ended.
      */
     void releaseAllKeys(Group group) {
-        if (group.hasKeyBackpressure()) {
+        if (!group.keyBackpressure.isEmpty()) {
             group.backlog.all().forEach(queue -> queue.backpressure = null);
-            group.keyBackpressures().values().forEach(this::release);
-            group.keyBackpressures().clear();
+            group.keyBackpressure.byKey().values().forEach(this::release);
+            group.keyBackpressure.byKey().clear();
         }
     }
 

@@ -1,7 +1,7 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.session.SessionPort;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Pauses dispatch in order-preserving groups until a disconnected member has returned its messages,
@@ -11,7 +11,7 @@ public final class DispatchFence {
     /** The epoch of a fence that waits for no claimed messages. */
     public static final long NO_EPOCH = Long.MIN_VALUE;
 
-    private final SessionPort port;
+    private final Consumer<Group> resume;
     private final List<Group> groups;
     private final long epoch;
     private int inTransit;
@@ -19,12 +19,13 @@ public final class DispatchFence {
     /**
      * Pauses the groups until {@link #lift}.
      *
+     * @param resume posts {@link GroupOwner#resumeDispatch} to the group's owner shard
      * @param epoch the window epoch of the lost connection
      * @param inTransit the number of credits claimed under that epoch whose messages have not
      *     reached the session
      */
-    public DispatchFence(SessionPort port, List<Group> groups, long epoch, int inTransit) {
-        this.port = port;
+    public DispatchFence(Consumer<Group> resume, List<Group> groups, long epoch, int inTransit) {
+        this.resume = resume;
         this.groups = groups;
         this.epoch = epoch;
         this.inTransit = inTransit;
@@ -46,6 +47,6 @@ public final class DispatchFence {
 
     /** Resumes the groups. Their owner shards see this after the returned messages. */
     public void lift() {
-        groups.forEach(port::resumeDispatch);
+        groups.forEach(resume);
     }
 }

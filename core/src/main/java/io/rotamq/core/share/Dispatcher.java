@@ -43,7 +43,8 @@ public final class Dispatcher {
             return false;
         }
         Backpressure ofKey = keyBackpressure(group, policy, message);
-        return group.pending(qos) > 0 && (group.isFull() || (ofKey != null && ofKey.isRefusing()));
+        return group.pending.messages(qos) > 0
+                && (group.isFull() || (ofKey != null && ofKey.isRefusing()));
     }
 
     /** Whether a publish of QoS 1 or 2 must be refused because the group could not hold it. */
@@ -138,7 +139,7 @@ public final class Dispatcher {
         if (reason == null) {
             return backlog(group, policy, message, ref);
         }
-        group.dropMessage(reason, meter, message, null, message.topic());
+        group.drops().dropMessage(reason, meter, message, null, message.topic());
         port.drop(ref);
         return null;
     }
@@ -167,16 +168,17 @@ public final class Dispatcher {
             Group group, GroupPolicy policy, Message message, @Nullable MessageRef ref) {
         BacklogLimits limits = policy.settings().backlog();
         if (message.qos() == 0 && limits.overflow() == Overflow.REJECT_NEW && group.isFull()) {
-            group.dropMessage(DropReason.BACKLOG_FULL, meter, message, null, message.topic());
+            group.drops()
+                    .dropMessage(DropReason.BACKLOG_FULL, meter, message, null, message.topic());
             port.drop(ref);
             return null;
         }
-        if (message.qos() > 0 || (policy.ordersByKey() && group.pending(0) == 0)) {
+        if (message.qos() > 0 || (policy.ordersByKey() && group.pending.messages(0) == 0)) {
             // Charged even beyond the budget: it will be acknowledged, or only passes through the
             // owner shard.
             memory.charge(BacklogEntry.cost(message));
         } else if (!memory.reserve(BacklogEntry.cost(message))) {
-            group.dropMessage(DropReason.MEMORY, meter, message, null, message.topic());
+            group.drops().dropMessage(DropReason.MEMORY, meter, message, null, message.topic());
             port.drop(ref);
             return null;
         }
@@ -202,8 +204,8 @@ public final class Dispatcher {
 
     private static @Nullable Backpressure keyBackpressure(
             Group group, GroupPolicy policy, Message message) {
-        return policy.locksKeysLocally() && group.hasKeyBackpressure()
-                ? group.keyBackpressure(policy.queueKey(message))
+        return policy.locksKeysLocally() && !group.keyBackpressure.isEmpty()
+                ? group.keyBackpressure.get(policy.queueKey(message))
                 : null;
     }
 }

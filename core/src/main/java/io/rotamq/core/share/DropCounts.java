@@ -1,6 +1,8 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.strategy.Message;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -12,12 +14,35 @@ import org.jspecify.annotations.Nullable;
  * use.
  */
 @SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
-final class DropCounts {
+public final class DropCounts {
     private static final DropReason[] REASONS = DropReason.values();
 
+    private final Group group;
     private volatile @Nullable AtomicLongArray counts;
 
-    void count(DropReason reason) {
+    DropCounts(Group group) {
+        this.group = group;
+    }
+
+    /** Counts a drop here and in the calling shard's meter, with an optional detail for the log. */
+    void drop(DropReason reason, Meter meter, @Nullable Object detail) {
+        count(reason);
+        meter.drop(reason, 1, group, detail);
+    }
+
+    /** Like {@link #drop}, and shows it in traces; {@code client} is its recipient, if any. */
+    void dropMessage(
+            DropReason reason,
+            Meter meter,
+            Message message,
+            @Nullable String client,
+            Object detail) {
+        count(reason);
+        meter.dropMessage(reason, group, message, client, detail);
+    }
+
+    /** Counts for the group only: a refused publish is counted once for the node, by the caller. */
+    public void count(DropReason reason) {
         AtomicLongArray array = counts;
         (array == null ? create() : array).getAndIncrement(reason.ordinal());
     }

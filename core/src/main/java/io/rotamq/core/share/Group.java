@@ -1,25 +1,16 @@
 package io.rotamq.core.share;
 
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
 import io.rotamq.mqtt.topic.TopicFilter;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,37 +40,22 @@ public final class Group implements LogSubject {
 
     private final String identity;
 
-    /** The number of members with durable sessions. While there is one, the backlog is stored. */
-    private volatile int durableMembers;
-
     private volatile Roster roster = Roster.EMPTY;
     private volatile boolean ended;
 
-    /** The last position given to a local member. Guarded by the group's monitor. */
-    private long lastPosition;
-
-    /** QoS 1 and 2 messages. */
-    private final AtomicInteger pending = new AtomicInteger();
-
-    /** QoS 0 messages. */
-    private final AtomicInteger pendingAtMostOnce = new AtomicInteger();
-
-    private final AtomicLong pendingBytes = new AtomicLong();
-
     /** Switched on by any shard that finds the backlog above its high-water mark. */
     private final Backpressure backpressure = new Backpressure();
-
-    /** Created on first use. Written by the owner shard, read by all. */
-    private volatile @Nullable ConcurrentMap<Object, Backpressure> keyBackpressures;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
     /** The number of unmatched calls of {@link #pauseDispatch}. */
     private final AtomicInteger pauses = new AtomicInteger();
 
-    private final DropCounts drops = new DropCounts();
+    private final GroupMembers members = new GroupMembers(this);
+    private final DropCounts drops = new DropCounts(this);
 
-    final AtomicReference<Tally.Counts> formerCounts = new AtomicReference<>(Tally.Counts.NONE);
+    final PendingCounts pending = new PendingCounts();
+    final KeyBackpressure keyBackpressure = new KeyBackpressure();
     final Watermarks watermarks = new Watermarks(this);
     final GroupQuota quota = new GroupQuota(this);
 
@@ -105,18 +81,18 @@ public final class Group implements LogSubject {
         this.identity = "$share/" + shareName + "/" + filter;
     }
 
-    /** Creates a group. In a cluster, {@code keeper} decides which node owns its key queues. */
+    /** Creates a group. In a cluster, {@code resolver} decides which node owns its key queues. */
     public static Group create(
             String shareName,
             TopicFilter filter,
             int owner,
             GroupSettings settings,
-            @Nullable KeyOwnerResolver keeper) {
+            @Nullable KeyOwnerResolver resolver) {
         GroupPolicy first = GroupPolicy.of(settings, null);
-        Group group = new Group(shareName, filter, owner, first, keeper);
-        if (keeper != null && first.ordersByKey()) {
+        Group group = new Group(shareName, filter, owner, first, resolver);
+        if (resolver != null && first.ordersByKey()) {
             group.pauseDispatch();
-            keeper.resolve(group);
+            resolver.resolve(group);
         }
         return group;
     }
@@ -140,6 +116,14 @@ public final class Group implements LogSubject {
 
     public Roster roster() {
         return roster;
+    }
+
+    public GroupMembers members() {
+        return members;
+    }
+
+    public DropCounts drops() {
+        return drops;
     }
 
     GroupPolicy policy() {
@@ -202,7 +186,7 @@ public final class Group implements LogSubject {
         policy = next;
         // The rotation may have changed, and a new roster invalidates the shards' cached hash
         // owners.
-        replace(roster.refreshed());
+        replaceRoster(roster.refreshed());
         if (!same) {
             before.strategy().retire();
         }
@@ -243,7 +227,8 @@ public final class Group implements LogSubject {
 
     /** Ends one pause. Owner shard only. */
     void resumeDispatch() {
-        pauses.decrementAndGet();
+        int remaining = pauses.decrementAndGet();
+        assert remaining >= 0 : "dispatch was resumed more often than paused";
     }
 
     boolean isPaused() {
@@ -255,41 +240,31 @@ public final class Group implements LogSubject {
      * it.
      */
     public int pending() {
-        return pending.get() + pendingAtMostOnce.get();
-    }
-
-    int pending(int qos) {
-        return qos == 0 ? pendingAtMostOnce.get() : pending.get();
+        return pending.messages();
     }
 
     /** Whether a message of this QoS would have to wait behind others. */
     public boolean hasPending(int qos) {
-        return (policy.ordersByKey() ? pending() : pending(qos)) > 0;
+        return (policy.ordersByKey() ? pending() : pending.messages(qos)) > 0;
     }
 
     public long pendingBytes() {
-        return pendingBytes.get();
+        return pending.bytes();
     }
 
+    /** Counts a message as pending; call before posting it to the owner shard. */
     public void addPending(Message message) {
-        (message.qos() == 0 ? pendingAtMostOnce : pending).incrementAndGet();
-        pendingBytes.addAndGet(message.size());
-    }
-
-    void removePending(Message message) {
-        (message.qos() == 0 ? pendingAtMostOnce : pending).decrementAndGet();
-        pendingBytes.addAndGet(-message.size());
+        pending.add(message);
     }
 
     /** Whether the backlog can take the message without dropping another. */
     public boolean hasRoomFor(Message message) {
-        return !isFull()
-                && pendingBytes.get() + message.size() <= settings().backlog().maximumBytes();
+        return !isFull() && pending.bytes() + message.size() <= settings().backlog().maximumBytes();
     }
 
     boolean isFull() {
         return pending() >= settings().backlog().maximumMessages()
-                || pendingBytes.get() >= settings().backlog().maximumBytes();
+                || pending.bytes() >= settings().backlog().maximumBytes();
     }
 
     /** Whether publishers that feed the group are being slowed. */
@@ -300,28 +275,6 @@ public final class Group implements LogSubject {
     /** The back-pressure on all publishers that feed the group. */
     public Backpressure backpressure() {
         return backpressure;
-    }
-
-    /** Whether any routing key has back-pressure. */
-    boolean hasKeyBackpressure() {
-        Map<Object, Backpressure> brakes = keyBackpressures;
-        return brakes != null && !brakes.isEmpty();
-    }
-
-    /** The back-pressure of one routing key; null if there is none. */
-    @Nullable Backpressure keyBackpressure(Object key) {
-        Map<Object, Backpressure> brakes = keyBackpressures;
-        return brakes == null ? null : brakes.get(key);
-    }
-
-    /** Owner shard only. */
-    ConcurrentMap<Object, Backpressure> keyBackpressures() {
-        ConcurrentMap<Object, Backpressure> brakes = keyBackpressures;
-        if (brakes == null) {
-            brakes = new ConcurrentHashMap<>();
-            keyBackpressures = brakes;
-        }
-        return brakes;
     }
 
     /** Requests a drain; true if the caller must post it, because none is pending. */
@@ -342,55 +295,11 @@ public final class Group implements LogSubject {
         return ended;
     }
 
-    /** Whether the member limit allows this client to join. */
-    public synchronized boolean acceptsMember(String clientId) {
-        return !isAtMemberLimit() || otherMembers(clientId) < policy.memberLimit();
-    }
-
-    /** Whether the group has reached its member limit. */
-    public boolean isAtMemberLimit() {
-        return roster.size() >= policy.memberLimit();
-    }
-
-    /** Adds a local member without checking the member limit. */
-    public synchronized void join(Member member) {
-        admit(member, ++lastPosition);
-    }
-
-    /** Does not count the same client's session on another node, which is about to end. */
-    private int otherMembers(String clientId) {
-        int others = 0;
-        for (int i = 0; i < roster.size(); i++) {
-            Recipient other = roster.member(i).recipient();
-            others += other.isPlaceholder() || other.clientId().equals(clientId) ? 0 : 1;
-        }
-        return others;
-    }
-
     /**
-     * Adds a member at the first free position from {@code position} on. The member limit is not
-     * checked, since the member's own node has done that.
+     * Whether its QoS 1 and 2 messages are stored, which they are while any member's session is.
      */
-    public synchronized void admit(Member member, long position) {
-        long free = position;
-        while (roster.has(free)) {
-            free++;
-        }
-        member.place(free);
-        if (member.recipient().isDurable()) {
-            countDurable(1);
-        }
-        replace(roster.with(member));
-    }
-
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the monitor
-    private void countDurable(int more) {
-        durableMembers += more;
-    }
-
-    /** Whether its QoS 1 and 2 messages are stored, and so survive a restart. */
     public boolean isDurable() {
-        return durableMembers > 0;
+        return members.hasDurable();
     }
 
     /**
@@ -402,20 +311,8 @@ public final class Group implements LogSubject {
                 : null;
     }
 
-    /** A stand-in for a member that has left but still has deliveries. */
-    public Member formerMember(Recipient recipient, Grant grant) {
-        Member member = new Member(this, recipient, grant);
-        member.leave();
-        return member;
-    }
-
-    /** Removes the member; true if it was the last, which ends the group. */
-    public synchronized boolean leave(Member member) {
-        member.leave();
-        if (member.recipient().isDurable()) {
-            countDurable(-1);
-        }
-        replace(roster.without(member));
+    /** Ends the group if its last member has left. The caller holds the monitor. */
+    boolean endIfEmpty() {
         ended = roster.isEmpty();
         if (ended) {
             strategy().retire();
@@ -423,51 +320,13 @@ public final class Group implements LogSubject {
         return ended;
     }
 
-    /** Updates the rotation after a member has connected or disconnected. */
-    public synchronized void refresh(Member member) {
-        replace(roster.refreshed(member));
-    }
-
-    /** Recomputes the rotation for all members. */
-    public synchronized void refresh() {
-        replace(roster.refreshed());
-    }
-
-    /** Replaces the options of a member that has subscribed again. */
-    public synchronized void resubscribe(Member member, Grant grant, KeyFilter keys) {
-        member.grant(grant);
-        member.keys(keys);
-        replace(roster.restamped());
-    }
-
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
-    private void replace(Roster next) {
+    void replaceRoster(Roster next) {
+        assert Thread.holdsLock(this) : "a roster is replaced under the group's monitor";
         if (next != roster) {
             strategy().rosterChanges(roster, next);
             roster = next;
         }
-    }
-
-    /** Counts a dropped message, for the group and in the calling shard's meter. */
-    public void drop(DropReason reason, Meter meter) {
-        drop(reason, meter, null);
-    }
-
-    /** Counts a dropped message, with its topic or another detail for the log. */
-    public void drop(DropReason reason, Meter meter, @Nullable Object detail) {
-        drops.count(reason);
-        meter.drop(reason, 1, this, detail);
-    }
-
-    /** Counts a dropped message and shows it in traces; {@code client} is its recipient, if any. */
-    public void dropMessage(
-            DropReason reason,
-            Meter meter,
-            Message message,
-            @Nullable String client,
-            Object detail) {
-        drops.count(reason);
-        meter.dropMessage(reason, this, message, client, detail);
     }
 
     @Override
@@ -475,21 +334,9 @@ public final class Group implements LogSubject {
         fields.accept("group", identity);
     }
 
-    /**
-     * Counts a publish that was refused because of this group. The caller counts it once for the
-     * node.
-     */
-    public void countRefusal(DropReason reason) {
-        drops.count(reason);
-    }
-
     /** The counts of present and former members, which never decrease; any thread. */
-    public synchronized Tally.Counts totals() {
-        Tally.Counts sum = Objects.requireNonNull(formerCounts.get());
-        for (int i = 0; i < roster.size(); i++) {
-            sum = sum.plus(Member.of(roster.member(i)).tally().counts());
-        }
-        return sum;
+    public Tally.Counts totals() {
+        return members.totals();
     }
 
     /** The group's approximate current state; any thread. */
@@ -500,5 +347,30 @@ public final class Group implements LogSubject {
     @Override
     public String toString() {
         return identity;
+    }
+
+    /** See {@link GroupMembers#join}. */
+    public void join(Member member) {
+        members.join(member);
+    }
+
+    /** See {@link GroupMembers#admit}. */
+    public void admit(Member member, long position) {
+        members.admit(member, position);
+    }
+
+    /** See {@link GroupMembers#refresh(Member)}. */
+    public void refresh(Member member) {
+        members.refresh(member);
+    }
+
+    /** See {@link GroupMembers#refresh()}. */
+    public void refresh() {
+        members.refresh();
+    }
+
+    /** See {@link GroupMembers#resubscribe}. */
+    public void resubscribe(Member member, Grant grant, KeyFilter keys) {
+        members.resubscribe(member, grant, keys);
     }
 }

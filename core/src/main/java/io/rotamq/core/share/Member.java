@@ -97,7 +97,7 @@ public final class Member extends Candidate {
 
     void leave() {
         left = true;
-        tally.transferTo(group.formerCounts);
+        tally.transferTo(group.members().formerCounts);
     }
 
     @Override
@@ -112,6 +112,6 @@ public final class Member extends Candidate {
 
     /** Counts the drop of a message that was dispatched to this member. */
     public void drop(DropReason reason, Meter meter, Message message) {
-        group.dropMessage(reason, meter, message, recipient().clientId(), message.topic());
+        group.drops().dropMessage(reason, meter, message, recipient().clientId(), message.topic());
     }
 }

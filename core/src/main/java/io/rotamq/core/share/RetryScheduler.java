@@ -64,7 +64,7 @@ final class RetryScheduler {
     void discard(Group group) {
         for (Retry retry : group.backlog.retries()) {
             if (!retry.publishing) {
-                group.drop(DropReason.PURGED, meter, retry.entry.message().topic());
+                group.drops().drop(DropReason.PURGED, meter, retry.entry.message().topic());
                 remove(group, retry);
             }
         }
@@ -143,12 +143,13 @@ final class RetryScheduler {
     }
 
     private void drop(Group group, Retry retry, String why) {
-        group.dropMessage(
-                DropReason.MAX_ATTEMPTS,
-                meter,
-                retry.entry.message(),
-                null,
-                why + "; topic " + retry.entry.message().topic());
+        group.drops()
+                .dropMessage(
+                        DropReason.MAX_ATTEMPTS,
+                        meter,
+                        retry.entry.message(),
+                        null,
+                        why + "; topic " + retry.entry.message().topic());
         remove(group, retry);
     }
 

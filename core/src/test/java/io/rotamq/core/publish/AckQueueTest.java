@@ -125,8 +125,12 @@ class AckQueueTest {
                         new BacklogLimits(Overflow.SLOW, 1_000, 1_000_000, 1_000, highWater, 1_000),
                         1_000);
         Group group = new Group(name, Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
-        group.join(
-                new Member(group, new FakeRecipient("busy", 0), Grant.of(1, false, false, 0, 1)));
+        group.members()
+                .join(
+                        new Member(
+                                group,
+                                new FakeRecipient("busy", 0),
+                                Grant.of(1, false, false, 0, 1)));
         return group;
     }
 

@@ -97,8 +97,8 @@ class GroupSnapshotTest {
 
     @Test
     void countsLossesOfTheGroupAndOfTheNodeAlike() {
-        group.drop(DropReason.EXPIRED, meter);
-        group.drop(DropReason.EXPIRED, meter);
+        group.drops().drop(DropReason.EXPIRED, meter, null);
+        group.drops().drop(DropReason.EXPIRED, meter, null);
         dispatcher.publish(group, Messages.of(0, 1), null);
 
         assertThat(group.snapshot().drops())
@@ -125,7 +125,7 @@ class GroupSnapshotTest {
 
     private FakeRecipient join(String clientId, int credit) {
         FakeRecipient recipient = new FakeRecipient(clientId, credit);
-        group.join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
+        group.members().join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
         return recipient;
     }
 

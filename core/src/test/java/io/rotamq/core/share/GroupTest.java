@@ -27,16 +27,16 @@ class GroupTest {
 
     @Test
     void retiresItsStrategyWithItsLastMember() {
-        group.join(member);
+        group.members().join(member);
         Strategy strategy = group.strategy();
         assertThat(strategy.hasRetired()).isFalse();
-        group.leave(member);
+        group.members().leave(member);
         assertThat(strategy.hasRetired()).isTrue();
     }
 
     @Test
     void retiresAStrategyThatAnotherTakesThePlaceOf() {
-        group.join(member);
+        group.members().join(member);
         Strategy strategy = group.strategy();
         group.reconfigure(with(StrategyName.ROUND_ROBIN));
         assertThat(strategy.hasRetired()).isTrue();
@@ -45,22 +45,22 @@ class GroupTest {
 
     @Test
     void tellsRostersApartWhenAMemberSubscribesAgain() {
-        group.join(member);
+        group.members().join(member);
         Roster before = group.roster();
-        group.resubscribe(member, member.grant(), KeyFilter.of(List.of("k")));
+        group.members().resubscribe(member, member.grant(), KeyFilter.of(List.of("k")));
         assertThat(group.roster()).isNotSameAs(before);
         assertThat(member.keys().globs()).containsExactly("k");
     }
 
     @Test
     void refreshesTheMemberThatItIsToldOf() {
-        group.join(member);
+        group.members().join(member);
         recipient.disconnect();
-        group.refresh(member);
+        group.members().refresh(member);
         assertThat(group.roster().rotationSize()).isZero();
         assertThat(group.roster().size()).isEqualTo(1);
         recipient.reconnect(1);
-        group.refresh(member);
+        group.members().refresh(member);
         assertThat(group.roster().rotationSize()).isEqualTo(1);
     }
 

@@ -102,7 +102,7 @@ class RoundRobinPerGroupTest {
     void keepsTheTurnWhenAMemberInFrontLeaves() {
         join("a", "b", "c");
         assertThat(chosen(2)).isEqualTo("ab");
-        assertThat(group.leave(members.get(0))).isFalse();
+        assertThat(group.members().leave(members.get(0))).isFalse();
         assertThat(chosen(3)).isEqualTo("cbc");
     }
 
@@ -110,7 +110,7 @@ class RoundRobinPerGroupTest {
     void passesTheTurnOnWhenItsMemberLeaves() {
         join("a", "b", "c");
         assertThat(chosen(1)).isEqualTo("a");
-        group.leave(members.get(1));
+        group.members().leave(members.get(1));
         assertThat(chosen(3)).isEqualTo("cac");
     }
 
@@ -139,9 +139,9 @@ class RoundRobinPerGroupTest {
     @Test
     void endsWithItsLastMember() {
         join("a", "b");
-        assertThat(group.leave(members.get(1))).isFalse();
+        assertThat(group.members().leave(members.get(1))).isFalse();
         assertThat(group.hasEnded()).isFalse();
-        assertThat(group.leave(members.get(0))).isTrue();
+        assertThat(group.members().leave(members.get(0))).isTrue();
         assertThat(group.hasEnded()).isTrue();
         assertThat(chosen(1)).isEqualTo("-");
     }
@@ -192,13 +192,13 @@ class RoundRobinPerGroupTest {
             Member member = new Member(group, recipient, Grant.of(1, false, false, 0, 1));
             recipients.add(recipient);
             members.add(member);
-            group.join(member);
+            group.members().join(member);
         }
     }
 
     private void disconnect(int index) {
         recipients.get(index).disconnect();
-        group.refresh(members.get(index));
+        group.members().refresh(members.get(index));
     }
 
     private String chosen(int times) {

@@ -36,7 +36,7 @@ public class WakeUpLincheckTest {
         owner =
                 new GroupOwner(
                         port, new Dispatcher(port, new Meter(), memory, 1), new Meter(), memory);
-        group.join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
+        group.members().join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
     }
 
     @Operation

@@ -1,0 +1,131 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.latency.Latency;
+import io.rotamq.core.latency.LatencyRecorder;
+import io.rotamq.core.port.Connection;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Pubrel;
+import io.rotamq.mqtt.ReasonCode;
+
+/**
+ * Handles a client's PUBACK, PUBREC and PUBCOMP: completes the delivery, and frees its credit and
+ * key lock. It has no state, so it costs a session no memory. Runs on the session's shard.
+ */
+public final class AckHandler {
+    private AckHandler() {}
+
+    public static void puback(Session session, int packetId, ReasonCode reasonCode) {
+        SessionChange.Finished finished = SessionCommands.puback(session.state(), packetId);
+        if (finished == null) {
+            unmatched(session, "PUBACK", packetId);
+        } else {
+            finish(session, finished, reasonCode);
+        }
+    }
+
+    public static void pubrec(Session session, int packetId, ReasonCode reasonCode) {
+        DeliverySender sender = session.outbox.sender;
+        Connection to = sender.connection();
+        if (to == null) {
+            return;
+        }
+        switch (SessionCommands.pubrec(session.state(), packetId, reasonCode)) {
+            case SessionChange.PubrecReceived received -> {
+                session.state().execute(received);
+                sender.sendPubrel(to, received.delivery());
+            }
+            case SessionChange.Finished refused -> finish(session, refused, reasonCode);
+            case null, default -> {
+                session.port.meter().count(Counter.LATE_ACKS);
+                // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
+                if (!reasonCode.isError()) {
+                    to.send(
+                            new Pubrel(
+                                    packetId,
+                                    ReasonCode.PACKET_IDENTIFIER_NOT_FOUND,
+                                    Details.NONE));
+                }
+            }
+        }
+    }
+
+    public static void pubcomp(Session session, int packetId) {
+        SessionChange.Finished finished = SessionCommands.pubcomp(session.state(), packetId);
+        if (finished == null) {
+            unmatched(session, "PUBCOMP", packetId);
+        } else {
+            finish(session, finished, ReasonCode.SUCCESS);
+        }
+    }
+
+    /**
+     * An acknowledgement that completes nothing is late, or has the wrong type for its delivery,
+     * which would then never complete.
+     */
+    private static void unmatched(Session session, String packet, int packetId) {
+        SessionPort port = session.port;
+        InflightDelivery delivery = session.state().inflight.get(packetId);
+        if (delivery == null) {
+            port.meter().count(Counter.LATE_ACKS);
+            return;
+        }
+        port.meter().count(Counter.PROTOCOL_ERRORS);
+        port.disconnect(
+                session,
+                ReasonCode.PROTOCOL_ERROR,
+                "unexpected " + packet + " for the QoS " + delivery.qos + " delivery " + packetId);
+    }
+
+    private static void finish(
+            Session session, SessionChange.Finished finished, ReasonCode reasonCode) {
+        Outbox outbox = session.outbox;
+        session.state().execute(finished);
+        InflightDelivery delivery = finished.delivery();
+        measure(session, delivery, reasonCode);
+        if (delivery.listener == null) {
+            count(session, delivery, reasonCode);
+        } else {
+            delivery.listener.settled(
+                    reasonCode.isError()
+                            ? DeliveryListener.Outcome.REJECTED
+                            : DeliveryListener.Outcome.ACKNOWLEDGED);
+        }
+        if (outbox.sender.isWronglyBlocked()) {
+            session.writable();
+        }
+        if (delivery.credited) {
+            outbox.returnCredit();
+        }
+        outbox.sender.end(delivery.keyLock);
+    }
+
+    /** Measures and traces the acknowledgement that ends a delivery. */
+    private static void measure(Session session, InflightDelivery delivery, ReasonCode code) {
+        if (delivery.sentAt != 0) { // 0 if it was sent before a restart or a migration
+            LatencyRecorder latencies = session.port.meter().latencies();
+            latencies.record(Latency.ACK, (int) latencies.now() - delivery.sentAt);
+        }
+        if (session.state().isTraced(delivery.message)) {
+            String qos2 = code.isError() ? "PUBREC" : "PUBCOMP";
+            session.state()
+                    .trace(delivery)
+                    .acknowledged(delivery.qos == 1 ? "PUBACK" : qos2, delivery.packetId, code);
+        }
+    }
+
+    private static void count(Session session, InflightDelivery delivery, ReasonCode reasonCode) {
+        Member member = delivery.member;
+        if (reasonCode.isError()) {
+            session.outbox.sender.drop(DropReason.NEGATIVE_ACK, member, delivery.message);
+            if (member != null) {
+                member.tally().countRefused();
+            }
+        } else if (member != null) {
+            member.tally().countAcknowledged();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.index.Replay;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.DispatchFence;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Adds and removes a session's subscriptions, and deals with the messages that this affects: it
+ * starts and stops retained replays, and returns a leaving member's messages to its group. A
+ * short-lived view, used on the session's shard.
+ */
+public final class SubscriptionEditor {
+    private final SessionState state;
+    private final Outbox outbox;
+    private final GroupNotifier groups;
+    private final Routes routes;
+
+    SubscriptionEditor(SessionState state, Outbox outbox, GroupNotifier groups, Routes routes) {
+        this.state = state;
+        this.outbox = outbox;
+        this.groups = groups;
+        this.routes = routes;
+    }
+
+    /**
+     * Adds or replaces a subscription.
+     *
+     * @param keys the routing keys that the session accepts as a member of a group
+     */
+    public SubscribeResult subscribe(
+            SubscriptionFilter filter,
+            SubscribeRequest options,
+            int qos,
+            int identifier,
+            KeyFilter keys) {
+        Grant grant =
+                Grant.of(
+                        qos,
+                        options.noLocal(),
+                        options.retainAsPublished(),
+                        identifier,
+                        routes.nextGeneration());
+        if (!filter.isShared()) {
+            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
+        }
+        return routes.withAdmissionLock(
+                () -> state.execute(SessionCommands.subscribe(state, filter, grant, keys)));
+    }
+
+    /** Removes a subscription; false if there was none [MQTT-3.10.4-1]. */
+    public boolean unsubscribe(SubscriptionFilter filter) {
+        CommandResult<Subscription> result = SessionCommands.unsubscribe(state, filter);
+        if (result == null) {
+            return false;
+        }
+        Member member = result.reply().member();
+        if (member == null) {
+            state.execute(result);
+            outbox.replays.stop(filter);
+        } else {
+            Group group = member.group();
+            DispatchFence fence =
+                    outbox.fence(group.ordersAcrossMembers() ? List.of(group) : List.of());
+            state.execute(result);
+            outbox.unfinished.returnUnsubscribed(member);
+            fence.lift();
+        }
+        return true;
+    }
+
+    /** Sends retained messages to a new subscription, as fast as the client takes them. */
+    public void replay(Subscription subscription, Replay<Message> retained) {
+        outbox.replay(subscription.filter(), retained, subscription.grant());
+    }
+
+    /**
+     * Removes the subscriptions and deliveries that the client may no longer have. Messages of
+     * groups go to other members. Deliveries sent on the current connection stay in flight.
+     *
+     * @param deniedTopic asked about plain deliveries, after the subscriptions were removed
+     */
+    public void revoke(
+            Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
+        List<SubscriptionFilter> denied =
+                state.subscriptions.values().stream()
+                        .map(Subscription::filter)
+                        .filter(deniedFilter)
+                        .toList();
+        DispatchFence fence = outbox.fence(denied.isEmpty() ? List.of() : groups.orderedGroups());
+        for (SubscriptionFilter filter : denied) {
+            state.execute(new SessionChange.SubscriptionRemoved(filter));
+            outbox.replays.stop(filter);
+        }
+        outbox.unfinished.revoke(deniedFilter, deniedTopic);
+        fence.lift();
+    }
+}

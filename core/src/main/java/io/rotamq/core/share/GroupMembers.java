@@ -1,0 +1,133 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.strategy.Roster;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Adds, updates and removes the members of one group. Any shard may call it: each change publishes
+ * a new {@link Roster} under the group's monitor, which also guards changes of policy.
+ */
+public final class GroupMembers {
+    /** The sum of the counters of all members that have left. */
+    final AtomicReference<Tally.Counts> formerCounts = new AtomicReference<>(Tally.Counts.NONE);
+
+    private final Group group;
+
+    /** The number of members with durable sessions. */
+    private final AtomicInteger durable = new AtomicInteger();
+
+    /** The last position given to a local member. Guarded by the group's monitor. */
+    private long lastPosition;
+
+    GroupMembers(Group group) {
+        this.group = group;
+    }
+
+    boolean hasDurable() {
+        return durable.get() > 0;
+    }
+
+    /** Whether the member limit allows this client to join. */
+    public boolean accepts(String clientId) {
+        synchronized (group) {
+            return !isAtLimit() || otherMembers(clientId) < group.policy().memberLimit();
+        }
+    }
+
+    /** Whether the group has reached its member limit. */
+    public boolean isAtLimit() {
+        return group.roster().size() >= group.policy().memberLimit();
+    }
+
+    /** Does not count the same client's session on another node, which is about to end. */
+    private int otherMembers(String clientId) {
+        int others = 0;
+        for (int i = 0; i < group.roster().size(); i++) {
+            Recipient other = group.roster().member(i).recipient();
+            others += other.isPlaceholder() || other.clientId().equals(clientId) ? 0 : 1;
+        }
+        return others;
+    }
+
+    /** Adds a local member without checking the member limit. */
+    public void join(Member member) {
+        synchronized (group) {
+            admit(member, ++lastPosition);
+        }
+    }
+
+    /**
+     * Adds a member at the first free position from {@code position} on. The member limit is not
+     * checked, since the member's own node has done that.
+     */
+    public void admit(Member member, long position) {
+        synchronized (group) {
+            long free = position;
+            while (group.roster().has(free)) {
+                free++;
+            }
+            member.place(free);
+            if (member.recipient().isDurable()) {
+                durable.incrementAndGet();
+            }
+            group.replaceRoster(group.roster().with(member));
+        }
+    }
+
+    /** A stand-in for a member that has left but still has deliveries. */
+    public Member formerMember(Recipient recipient, Grant grant) {
+        Member member = new Member(group, recipient, grant);
+        member.leave();
+        return member;
+    }
+
+    /** Removes the member; true if it was the last, which ends the group. */
+    public boolean leave(Member member) {
+        synchronized (group) {
+            member.leave();
+            if (member.recipient().isDurable()) {
+                durable.decrementAndGet();
+            }
+            group.replaceRoster(group.roster().without(member));
+            return group.endIfEmpty();
+        }
+    }
+
+    /** Updates the rotation after a member has connected or disconnected. */
+    public void refresh(Member member) {
+        synchronized (group) {
+            group.replaceRoster(group.roster().refreshed(member));
+        }
+    }
+
+    /** Recomputes the rotation for all members. */
+    public void refresh() {
+        synchronized (group) {
+            group.replaceRoster(group.roster().refreshed());
+        }
+    }
+
+    /** Replaces the options of a member that has subscribed again. */
+    public void resubscribe(Member member, Grant grant, KeyFilter keys) {
+        synchronized (group) {
+            member.grant(grant);
+            member.keys(keys);
+            group.replaceRoster(group.roster().restamped());
+        }
+    }
+
+    Tally.Counts totals() {
+        synchronized (group) {
+            Tally.Counts sum = Objects.requireNonNull(formerCounts.get());
+            for (int i = 0; i < group.roster().size(); i++) {
+                sum = sum.plus(Member.of(group.roster().member(i)).tally().counts());
+            }
+            return sum;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.strategy.Message;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+
+/**
+ * Counts a group's messages that are on their way to its backlog, in it, or being dispatched from
+ * it. Any shard adds, and the owner shard removes. QoS 0 is counted apart, because it needs no
+ * credit and so need not wait behind QoS 1 and 2.
+ */
+final class PendingCounts {
+    private static final AtomicIntegerFieldUpdater<PendingCounts> QOS0 =
+            AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "qos0");
+    private static final AtomicIntegerFieldUpdater<PendingCounts> QOS1_AND_2 =
+            AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "qos1And2");
+    private static final AtomicLongFieldUpdater<PendingCounts> BYTES =
+            AtomicLongFieldUpdater.newUpdater(PendingCounts.class, "bytes");
+
+    private volatile int qos0;
+    private volatile int qos1And2;
+    private volatile long bytes;
+
+    int messages() {
+        return qos1And2 + qos0;
+    }
+
+    /** The messages that one of this QoS would queue behind. */
+    int messages(int qos) {
+        return qos == 0 ? qos0 : qos1And2;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    void add(Message message) {
+        addMessages(message.qos(), 1);
+        BYTES.addAndGet(this, message.size());
+    }
+
+    void remove(Message message) {
+        int messagesLeft = addMessages(message.qos(), -1);
+        long bytesLeft = BYTES.addAndGet(this, -message.size());
+        assert messagesLeft >= 0 && bytesLeft >= 0
+                : "a message left the backlog without being counted";
+    }
+
+    private int addMessages(int qos, int change) {
+        return qos == 0 ? QOS0.addAndGet(this, change) : QOS1_AND_2.addAndGet(this, change);
+    }
+}
