@@ -94,7 +94,9 @@ public final class StoredMessage {
 
     /** Releases a reference; true if the caller must delete the message's record. */
     public boolean release() {
-        return REFERENCES.decrementAndGet(this) == 0 && written;
+        int remaining = REFERENCES.decrementAndGet(this);
+        assert remaining >= 0 : "a reference was released twice";
+        return remaining == 0 && written;
     }
 
     /**
@@ -121,7 +123,7 @@ public final class StoredMessage {
 
     /** The publisher's shard has written its part; true if it was the last. */
     public boolean publisherSubmitted() {
-        boolean last = OPEN.decrementAndGet(this) == 0;
+        boolean last = countSubmitted();
         if (last) {
             handed = null;
         }
@@ -130,7 +132,7 @@ public final class StoredMessage {
 
     /** Another shard has submitted its references. */
     public void shardSubmitted() {
-        if (OPEN.decrementAndGet(this) > 0) {
+        if (!countSubmitted()) {
             return;
         }
         Runnable last = handed;
@@ -138,6 +140,13 @@ public final class StoredMessage {
         if (last != null) {
             last.run();
         }
+    }
+
+    /** True for the last shard that had references to submit. */
+    private boolean countSubmitted() {
+        int remaining = OPEN.decrementAndGet(this);
+        assert remaining >= 0 : "a shard submitted its references twice";
+        return remaining == 0;
     }
 
     /** Marks the message as committed; returns the bit set of the shards to notify. */

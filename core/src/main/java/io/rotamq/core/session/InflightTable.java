@@ -76,6 +76,8 @@ final class InflightTable {
     }
 
     void add(InflightDelivery delivery) {
+        assert delivery.packetId > 0 && get(delivery.packetId) == null
+                : "the packet identifier is not free";
         if (2 * (size + 1) > table.length) {
             grow();
         }
@@ -98,6 +100,7 @@ final class InflightTable {
     }
 
     void remove(InflightDelivery delivery) {
+        assert get(delivery.packetId) == delivery : "the delivery is not in flight";
         unlink(delivery);
         delete(delivery);
         size--;

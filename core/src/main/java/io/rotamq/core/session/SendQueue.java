@@ -206,6 +206,8 @@ final class SendQueue {
         sharedCount -= delivery.member() == null ? 0 : 1;
         expiringCount -= delivery.message().expires() ? 1 : 0;
         bytes.setOpaque(bytes() - delivery.message().size());
+        assert sharedCount >= 0 && expiringCount >= 0 && bytes() >= 0
+                : "an entry was removed twice";
         memory.release(ENTRY + (delivery.message().removeHolder() ? delivery.message().size() : 0));
     }
 }

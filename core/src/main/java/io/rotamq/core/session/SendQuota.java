@@ -44,6 +44,7 @@ final class SendQuota {
     int suspend(int used) {
         int unclaimed = window.suspend() + spare;
         spare = 0;
+        assert unclaimed + used <= limit : "more credit than the Receive Maximum allows";
         return limit - unclaimed - used;
     }
 
@@ -67,10 +68,12 @@ final class SendQuota {
     /** Holds back a returned or unused credit, because a queued message may need it. */
     void addSpare() {
         spare++;
+        assert spare + window.free() <= limit : "a credit was returned twice";
     }
 
     /** Returns a credit to the window, and notifies the groups if the window was full. */
     void release() {
+        assert window.free() < limit : "a credit was returned twice";
         if (window.release()) {
             session.creditAvailable();
         }

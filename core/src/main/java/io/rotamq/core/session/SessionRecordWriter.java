@@ -251,6 +251,7 @@ final class SessionRecordWriter {
     // ---- used by the replay of changes
 
     void open(long newId) {
+        assert id == 0 : "a session keeps its id";
         id = newId;
     }
 

@@ -422,6 +422,7 @@ final class Backlog {
 
     /** Only the owner shard writes, so no locked instruction is needed. */
     private static void add(AtomicInteger count, int n) {
+        assert count.getPlain() + n >= 0 : "a message or lock was removed twice";
         count.setOpaque(count.getPlain() + n);
     }
 }

@@ -108,6 +108,7 @@ final class BacklogDispatcher {
 
     /** Tries to dispatch one message, which is the head of the queue or would be its only entry. */
     Outcome tryDispatch(Group group, BacklogQueue queue, BacklogEntry next) {
+        assert !queue.isBlocked() : "a message would overtake a delivery or retry of its key";
         Message message = next.message();
         if (!next.isOpen() || message.isExpired(port.now())) {
             accounting.discard(group, next, DropReason.EXPIRED);

@@ -203,12 +203,15 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
     }
 
     void lock(KeyLock keyLock) {
+        assert keyLock.queue == null : "a lock blocks one queue at most";
+        assert !keyLock.hasEnded() : "nothing would release a lock that has ended";
         keyLock.queue = this;
         keyLock.next = locks;
         locks = keyLock;
     }
 
     void unlock(KeyLock keyLock) {
+        assert keyLock.queue == this : "the lock is not on this queue";
         if (locks == keyLock) {
             locks = keyLock.next;
         } else {

@@ -38,6 +38,7 @@ public final class DispatchFence {
      * @return whether the fence was lifted
      */
     public boolean claimArrived(long claimed) {
+        assert inTransit > 0 : "the fence waits for no claim";
         if (claimed != epoch || --inTransit > 0) {
             return false;
         }

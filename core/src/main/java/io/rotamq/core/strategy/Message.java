@@ -232,7 +232,9 @@ public final class Message implements TracedMessage {
 
     /** Removes a holder; true for the last, which must release the charge. */
     public boolean removeHolder() {
-        return HOLDERS.decrementAndGet(this) == 0;
+        int remaining = HOLDERS.decrementAndGet(this);
+        assert remaining >= 0 : "a holder was removed twice";
+        return remaining == 0;
     }
 
     @Nullable MessageKey key() {

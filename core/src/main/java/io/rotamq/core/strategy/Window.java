@@ -64,7 +64,9 @@ public final class Window {
      * Returns one credit; true if there was none before, so that a backlog may be waiting for it.
      */
     public boolean release() {
-        return (word.getAndIncrement() & CREDIT) == 0;
+        long before = word.getAndIncrement() & CREDIT;
+        assert before < CREDIT : "the credit overflowed into the flags";
+        return before == 0;
     }
 
     /**
@@ -86,6 +88,7 @@ public final class Window {
 
     /** Starts a new epoch for a connection with that much credit. */
     public void open(int credit) {
+        assert credit >= 0 && credit <= CREDIT : credit;
         word.set((epoch() + 1) << EPOCH_SHIFT | credit);
     }
 
