@@ -65,14 +65,53 @@ class OutboundDeliveryCasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 1, PUBCOMP", "5, 2, PUBACK", "5, 2, PUBCOMP", "4, 1, PUBCOMP", "4, 2, PUBACK"})
+    @CsvSource({
+        "5, 1, PUBREC",
+        "4, 1, PUBREC",
+        "4, 2, PUBCOMP",
+        "5, 1, PUBCOMP",
+        "5, 2, PUBACK",
+        "5, 2, PUBCOMP",
+        "4, 1, PUBCOMP",
+        "4, 2, PUBACK"
+    })
     void theWrongKindOfAcknowledgementIsAProtocolError(int level, int qos, Type answer) {
         RawClient subscriber = broker.client(level);
         subscriber.subscribe(topic, qos);
         broker.v5().publish(topic, "x", qos);
         int id = subscriber.delivery().packetId();
 
-        subscriber.send(answer == Type.PUBACK ? AckPacket.puback(id) : AckPacket.pubcomp(id));
+        subscriber.send(
+                switch (answer) {
+                    case PUBACK -> AckPacket.puback(id);
+                    case PUBREC -> AckPacket.pubrec(id);
+                    default -> AckPacket.pubcomp(id);
+                });
+
+        subscriber.expectViolation(0x82);
+    }
+
+    @Test
+    void aNegativePubrecForAQos1DeliveryIsAProtocolError() {
+        RawClient subscriber = broker.v5();
+        subscriber.subscribe(topic, 1);
+        broker.v5().publish(topic, "x", 1);
+
+        subscriber.send(AckPacket.pubrec(subscriber.delivery().packetId()).code(0x80));
+
+        subscriber.expectViolation(0x82);
+    }
+
+    @Test
+    void aPubackAfterThePubrelIsAProtocolError() {
+        RawClient subscriber = broker.v5();
+        subscriber.subscribe(topic, 2);
+        broker.v5().publish(topic, "x", 2);
+        int id = subscriber.delivery().packetId();
+        subscriber.send(AckPacket.pubrec(id));
+        subscriber.expect(Type.PUBREL, id);
+
+        subscriber.send(AckPacket.puback(id));
 
         subscriber.expectViolation(0x82);
     }

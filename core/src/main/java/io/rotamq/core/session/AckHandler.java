@@ -40,9 +40,9 @@ public final class AckHandler {
             }
             case SessionChange.Finished refused -> finish(session, refused, reasonCode);
             case null, default -> {
-                session.port.meter().count(Counter.LATE_ACKS);
+                boolean late = unmatched(session, "PUBREC", packetId);
                 // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
-                if (!reasonCode.isError()) {
+                if (late && !reasonCode.isError()) {
                     to.send(
                             new Pubrel(
                                     packetId,
@@ -64,20 +64,23 @@ public final class AckHandler {
 
     /**
      * An acknowledgement that completes nothing is late, or has the wrong type for its delivery,
-     * which would then never complete.
+     * which would then never complete; that is a protocol error.
+     *
+     * @return true if it is only late
      */
-    private static void unmatched(Session session, String packet, int packetId) {
+    private static boolean unmatched(Session session, String packet, int packetId) {
         SessionPort port = session.port;
         InflightDelivery delivery = session.state().inflight.get(packetId);
         if (delivery == null) {
             port.meter().count(Counter.LATE_ACKS);
-            return;
+            return true;
         }
         port.meter().count(Counter.PROTOCOL_ERRORS);
         port.disconnect(
                 session,
                 ReasonCode.PROTOCOL_ERROR,
                 "unexpected " + packet + " for the QoS " + delivery.qos + " delivery " + packetId);
+        return false;
     }
 
     private static void finish(
