@@ -1,7 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -28,10 +28,10 @@ final class ConfigCommand implements Callable<Integer> {
 
     private ConfigCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new ConfigCommand())
-                .addSubcommand(new Check(surroundings))
-                .addSubcommand(new Show(surroundings));
+                .addSubcommand(new Check(context))
+                .addSubcommand(new Show(context));
     }
 
     @Override
@@ -45,7 +45,7 @@ final class ConfigCommand implements Callable<Integer> {
             name = "check",
             description = "Checks a configuration file, ignoring environment variables.")
     static final class Check implements Callable<Integer> {
-        private final Surroundings surroundings;
+        private final CommandContext context;
 
         @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -58,8 +58,8 @@ final class ConfigCommand implements Callable<Integer> {
                 description = "The configuration file, as an option.")
         private @Nullable Path option;
 
-        Check(Surroundings surroundings) {
-            this.surroundings = surroundings;
+        Check(CommandContext context) {
+            this.context = context;
         }
 
         @Override
@@ -70,14 +70,14 @@ final class ConfigCommand implements Callable<Integer> {
             }
             try {
                 LoadedConfiguration loaded = ConfigurationReader.read(file, Map.of(), List.of());
-                Security.check(loaded.configuration().security()).forEach(surroundings::warn);
-                loaded.warnings().forEach(surroundings::warn);
+                Security.check(loaded.configuration().security()).forEach(context::warn);
+                loaded.warnings().forEach(context::warn);
                 long count = loaded.settingsSet();
                 String settings = count == 1 ? " setting" : " settings";
-                surroundings.out().println(file + ": ok, " + count + settings);
+                context.out().println(file + ": ok, " + count + settings);
                 return ExitStatus.OK;
             } catch (ConfigurationException | IOException e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.USAGE;
             }
         }
@@ -91,30 +91,30 @@ final class ConfigCommand implements Callable<Integer> {
                 "Takes the options and the environment of start."
             })
     static final class Show implements Callable<Integer> {
-        private final Surroundings surroundings;
+        private final CommandContext context;
 
         @Mixin private ConfigurationOptions options = new ConfigurationOptions();
 
-        Show(Surroundings surroundings) {
-            this.surroundings = surroundings;
+        Show(CommandContext context) {
+            this.context = context;
         }
 
         @Override
         public Integer call() {
             try {
-                LoadedConfiguration loaded = options.read(surroundings.environment());
-                options.warnings(loaded).forEach(surroundings::warn);
+                LoadedConfiguration loaded = options.read(context.environment());
+                options.warnings(loaded).forEach(context::warn);
                 loaded.lines().forEach(this::print);
                 return ExitStatus.OK;
             } catch (ConfigurationException e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.USAGE;
             }
         }
 
         private void print(LoadedConfiguration.Line line) {
             String assignment = line.key() + ": " + line.value();
-            surroundings.out().printf("%-52s # %s%n", assignment, line.origin());
+            context.out().printf("%-52s # %s%n", assignment, line.origin());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 /** Translates another broker's configuration. */
 @Command(name = "import", description = "Translates another broker's configuration.")
-record ImportCommand(Surroundings surroundings) {
+record ImportCommand(CommandContext context) {
     @Command(
             name = "mosquitto",
             description = {
@@ -57,15 +57,15 @@ record ImportCommand(Surroundings surroundings) {
             imported = MosquittoImport.of(file, root);
             write(imported, yaml, force);
         } catch (IOException | InvalidPathException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.USAGE;
         }
-        PrintWriter out = surroundings.out();
+        PrintWriter out = context.out();
         out.println(
                 imported.notes().isEmpty()
                         ? "Every line was carried over."
                         : "Not carried over as written:");
-        imported.notes().forEach(note -> out.println("  " + Table.harmless(note)));
+        imported.notes().forEach(note -> out.println("  " + Table.escapeControls(note)));
         out.println(
                 "The admin port is off, and with it the dashboard, metrics, health checks and"
                         + " commands such as rotamq status. To turn it on, set admin.tokens-file"
@@ -75,20 +75,17 @@ record ImportCommand(Surroundings surroundings) {
 
     private int check(MosquittoImport imported, Path yaml) {
         if (!imported.missingFiles().isEmpty()) {
-            imported.missingFiles().forEach(surroundings::complain);
+            imported.missingFiles().forEach(context::printError);
             return ExitStatus.FAILED;
         }
         try {
-            ConfigurationReader.read(yaml, Map.of(), List.of())
-                    .warnings()
-                    .forEach(surroundings::warn);
+            ConfigurationReader.read(yaml, Map.of(), List.of()).warnings().forEach(context::warn);
         } catch (ConfigurationException e) {
-            surroundings.complain("the result needs editing: " + e.getMessage());
+            context.printError("the result needs editing: " + e.getMessage());
             return ExitStatus.FAILED;
         }
         if (!imported.listening()) {
-            surroundings.complain(
-                    "no listener is enabled; resolve the lines above and import again");
+            context.printError("no listener is enabled; resolve the lines above and import again");
             return ExitStatus.FAILED;
         }
         return ExitStatus.OK;
@@ -109,7 +106,7 @@ record ImportCommand(Surroundings surroundings) {
         Files.createDirectories(yaml.toAbsolutePath().getParent());
         for (Map.Entry<Path, String> file : files.entrySet()) {
             SecretFile.write(file.getKey(), file.getValue());
-            surroundings.out().println("Wrote " + Table.harmless(file.getKey().toString()));
+            context.out().println("Wrote " + Table.escapeControls(file.getKey().toString()));
         }
     }
 }

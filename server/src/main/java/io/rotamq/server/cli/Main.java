@@ -2,9 +2,9 @@ package io.rotamq.server.cli;
 
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.remote.RemoteCommands;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
 import java.io.OutputStreamWriter;
@@ -77,19 +77,19 @@ public final class Main implements Callable<Integer> {
     public void runAndExit(String... arguments) {
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);
-        Surroundings surroundings =
-                new Surroundings(System.getenv(), out, err, PasswordPrompt.ofTheProcess());
+        CommandContext context =
+                new CommandContext(System.getenv(), out, err, PasswordPrompt.fromConsole());
         Optional<String> undecodable = ArgumentEncoding.problem(arguments);
-        undecodable.ifPresent(surroundings::complain);
-        int status = undecodable.isPresent() ? ExitStatus.USAGE : run(surroundings, arguments);
+        undecodable.ifPresent(context::printError);
+        int status = undecodable.isPresent() ? ExitStatus.USAGE : run(context, arguments);
         out.flush();
         err.flush();
         stopSignal.exit(status);
     }
 
-    int run(Surroundings surroundings, String... arguments) {
+    int run(CommandContext context, String... arguments) {
         CommandLine commandLine = new CommandLine(this);
-        Map<String, Supplier<Object>> commands = commands(surroundings);
+        Map<String, Supplier<Object>> commands = commands(context);
         // Commands are built by reflection, which is slow: build only the named one, unless it
         // describes the others.
         String name = arguments.length == 0 ? "help" : arguments[0];
@@ -99,15 +99,15 @@ public final class Main implements Callable<Integer> {
         commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.setOut(surroundings.out());
-        commandLine.setErr(surroundings.err());
+        commandLine.setOut(context.out());
+        commandLine.setErr(context.err());
         commandLine.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
         commandLine.setParameterExceptionHandler(
-                (wrong, args) -> {
-                    String command = wrong.getCommandLine().getCommandSpec().qualifiedName();
-                    surroundings.complain(
-                            wrong.getMessage()
-                                    + suggestion(wrong)
+                (error, args) -> {
+                    String command = error.getCommandLine().getCommandSpec().qualifiedName();
+                    context.printError(
+                            error.getMessage()
+                                    + suggestion(error)
                                     + " (see "
                                     + command
                                     + " --help)");
@@ -116,16 +116,16 @@ public final class Main implements Callable<Integer> {
         return commandLine.execute(arguments);
     }
 
-    private Map<String, Supplier<Object>> commands(Surroundings surroundings) {
+    private Map<String, Supplier<Object>> commands(CommandContext context) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("start", () -> new StartCommand(starter, stopSignal, surroundings));
-        commands.put("config", () -> ConfigCommand.commandLine(surroundings));
-        commands.put("passwd", () -> new PasswdCommand(surroundings));
-        commands.putAll(RemoteCommands.byName(surroundings));
-        commands.put("restore", () -> new RestoreCommand(surroundings));
-        commands.put("store", () -> StoreCommand.commandLine(surroundings));
+        commands.put("start", () -> new StartCommand(starter, stopSignal, context));
+        commands.put("config", () -> ConfigCommand.commandLine(context));
+        commands.put("passwd", () -> new PasswdCommand(context));
+        commands.putAll(RemoteCommands.byName(context));
+        commands.put("restore", () -> new RestoreCommand(context));
+        commands.put("store", () -> StoreCommand.commandLine(context));
         commands.put("qualify", QualifyCommand::new);
-        commands.put("import", () -> new ImportCommand(surroundings));
+        commands.put("import", () -> new ImportCommand(context));
         commands.put("completion", Completion::new);
         commands.put("bench", BenchCommand::new);
         commands.put("version", ShowVersion::new);
@@ -140,8 +140,8 @@ public final class Main implements Callable<Integer> {
         return ExitStatus.USAGE;
     }
 
-    private static String suggestion(ParameterException wrong) {
-        return wrong instanceof UnmatchedArgumentException unmatched
+    private static String suggestion(ParameterException error) {
+        return error instanceof UnmatchedArgumentException unmatched
                 ? unmatched.getSuggestions().stream()
                         .findFirst()
                         .map(name -> "; did you mean " + name + "?")

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.security.UsersFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
                     + " input."
         })
 final class PasswdCommand implements Callable<Integer> {
-    private final Surroundings surroundings;
+    private final CommandContext context;
 
     @Parameters(
             index = "0",
@@ -40,26 +40,26 @@ final class PasswdCommand implements Callable<Integer> {
                             + " randomly generated passwords.")
     private int iterations = UsersFile.DEFAULT_ITERATIONS;
 
-    PasswdCommand(Surroundings surroundings) {
-        this.surroundings = surroundings;
+    PasswdCommand(CommandContext context) {
+        this.context = context;
     }
 
     @Override
     public Integer call() {
         if (iterations < 1 || iterations > UsersFile.MAX_ITERATIONS) {
-            surroundings.complain("--iterations must be from 1 to " + UsersFile.MAX_ITERATIONS);
+            context.printError("--iterations must be from 1 to " + UsersFile.MAX_ITERATIONS);
             return ExitStatus.USAGE;
         }
         try {
-            @Nullable String password = surroundings.password().read("Password of " + user + ": ");
+            @Nullable String password = context.password().read("Password of " + user + ": ");
             if (password == null || password.isEmpty()) {
-                surroundings.complain("no password given");
+                context.printError("no password given");
                 return ExitStatus.USAGE;
             }
             UsersFile.set(file, user, password.getBytes(StandardCharsets.UTF_8), iterations);
             return ExitStatus.OK;
         } catch (IOException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.FAILED;
         }
     }

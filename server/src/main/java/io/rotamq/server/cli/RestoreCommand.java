@@ -2,8 +2,8 @@ package io.rotamq.server.cli;
 
 import io.rotamq.core.port.StoreException;
 import io.rotamq.replication.DataDirectory;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.storage.Backup;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Nothing is overwritten: a data directory that holds a store is refused."
         })
 final class RestoreCommand implements Callable<Integer> {
-    private final Surroundings surroundings;
+    private final CommandContext context;
 
     @Mixin private ConfigurationOptions options = new ConfigurationOptions();
 
@@ -33,15 +33,15 @@ final class RestoreCommand implements Callable<Integer> {
                             + " replicas.")
     private Path backup = Path.of("");
 
-    RestoreCommand(Surroundings surroundings) {
-        this.surroundings = surroundings;
+    RestoreCommand(CommandContext context) {
+        this.context = context;
     }
 
     @Override
     public Integer call() {
         try {
-            LoadedConfiguration loaded = options.read(surroundings.environment());
-            options.warnings(loaded).forEach(surroundings::warn);
+            LoadedConfiguration loaded = options.read(context.environment());
+            options.warnings(loaded).forEach(context::warn);
             Path target = loaded.configuration().storeDirectory();
             Path store = backup.resolve(target.getFileName());
             if (DataDirectory.hasReplicas(store)) {
@@ -49,13 +49,13 @@ final class RestoreCommand implements Callable<Integer> {
             } else {
                 Backup.restore(backup, target);
             }
-            surroundings.out().println("Restored " + backup + " to " + target);
+            context.out().println("Restored " + backup + " to " + target);
             return ExitStatus.OK;
         } catch (ConfigurationException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.USAGE;
         } catch (StoreException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.FAILED;
         }
     }

@@ -3,8 +3,8 @@ package io.rotamq.server.cli;
 import io.rotamq.server.RestartingBroker;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -30,14 +30,14 @@ import picocli.CommandLine.Mixin;
 final class StartCommand implements Callable<Integer> {
     private final BrokerStarter starter;
     private final StopSignal stopSignal;
-    private final Surroundings surroundings;
+    private final CommandContext context;
 
     @Mixin private ConfigurationOptions options = new ConfigurationOptions();
 
-    StartCommand(BrokerStarter starter, StopSignal stopSignal, Surroundings surroundings) {
+    StartCommand(BrokerStarter starter, StopSignal stopSignal, CommandContext context) {
         this.starter = starter;
         this.stopSignal = stopSignal;
-        this.surroundings = surroundings;
+        this.context = context;
     }
 
     @Override
@@ -45,10 +45,10 @@ final class StartCommand implements Callable<Integer> {
         ConfigurationSource source;
         LoadedConfiguration loaded;
         try {
-            source = options.source(surroundings.environment());
+            source = options.source(context.environment());
             loaded = source.load();
         } catch (ConfigurationException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.USAGE;
         }
         Configuration configuration = loaded.configuration();
@@ -62,13 +62,13 @@ final class StartCommand implements Callable<Integer> {
         try {
             broker = RestartingBroker.start(starter::start, configuration);
         } catch (StartException e) {
-            surroundings.complain(e);
+            context.printError(e);
             return ExitStatus.FAILED;
         }
         configuration.security().notice().ifPresent(log::warn);
         reloader.attach(broker);
-        surroundings.out().println(readyLine(broker));
-        surroundings.out().flush();
+        context.out().println(readyLine(broker));
+        context.out().flush();
         stopSignal.await();
         reloader.detach();
         log.info("Stopping");

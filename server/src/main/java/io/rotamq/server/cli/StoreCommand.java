@@ -7,8 +7,8 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.storage.StoreView;
@@ -37,8 +37,8 @@ final class StoreCommand implements Callable<Integer> {
 
     private StoreCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
-        return new CommandLine(new StoreCommand()).addSubcommand(new Inspect(surroundings));
+    static CommandLine commandLine(CommandContext context) {
+        return new CommandLine(new StoreCommand()).addSubcommand(new Inspect(context));
     }
 
     @Override
@@ -56,7 +56,7 @@ final class StoreCommand implements Callable<Integer> {
                         + " one moment."
             })
     static final class Inspect implements Callable<Integer> {
-        private final Surroundings surroundings;
+        private final CommandContext context;
 
         @Mixin private ConfigurationOptions options = new ConfigurationOptions();
 
@@ -66,8 +66,8 @@ final class StoreCommand implements Callable<Integer> {
                 description = "The store itself, such as a backup, in place of the configured one.")
         private @Nullable Path directory;
 
-        Inspect(Surroundings surroundings) {
-            this.surroundings = surroundings;
+        Inspect(CommandContext context) {
+            this.context = context;
         }
 
         @Override
@@ -76,16 +76,16 @@ final class StoreCommand implements Callable<Integer> {
                 Path store =
                         directory != null
                                 ? directory
-                                : options.read(surroundings.environment())
+                                : options.read(context.environment())
                                         .configuration()
                                         .storeDirectory();
                 inspect(store);
                 return ExitStatus.OK;
             } catch (ConfigurationException e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.USAGE;
             } catch (StoreException e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.FAILED;
             }
         }
@@ -98,16 +98,16 @@ final class StoreCommand implements Callable<Integer> {
                     store.forEach(kind, count);
                     table.add(kind.label(), count.entries, count.bytes, store.fileBytes(kind));
                 }
-                table.print(surroundings.out());
+                table.print(context.out());
                 Oldest oldest = new Oldest();
                 store.forEach(Kind.MESSAGE, oldest);
                 List<StreamDefinition> streams = streams(store);
                 if (oldest.found != null || streams.isEmpty()) {
-                    surroundings.out().println(oldest.text(Clock.systemUTC().millis()));
+                    context.out().println(oldest.text(Clock.systemUTC().millis()));
                 }
                 if (!streams.isEmpty()) {
-                    surroundings.out().println();
-                    table(streams, store).print(surroundings.out());
+                    context.out().println();
+                    table(streams, store).print(context.out());
                 }
             }
         }
@@ -196,7 +196,7 @@ final class StoreCommand implements Callable<Integer> {
             Content oldest = found;
             return oldest == null
                     ? "No message is stored."
-                    : Table.harmless(
+                    : Table.escapeControls(
                             "The oldest message: %s, topic %s, QoS %d, %d bytes, from client %s"
                                     .formatted(
                                             age(oldest, now),

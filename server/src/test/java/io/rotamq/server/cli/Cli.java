@@ -3,7 +3,7 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
@@ -20,13 +20,13 @@ public record Cli(int status, String out, String err) {
     public static Cli run(Map<String, String> environment, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        Surroundings surroundings =
-                new Surroundings(
+        CommandContext context =
+                new CommandContext(
                         environment,
                         new PrintWriter(out),
                         new PrintWriter(err),
                         prompt -> PASSWORD);
-        int status = new Main(Broker::start, new StopAtOnce()).run(surroundings, arguments);
+        int status = new Main(Broker::start, new StopAtOnce()).run(context, arguments);
         return new Cli(status, out.toString(), err.toString());
     }
 

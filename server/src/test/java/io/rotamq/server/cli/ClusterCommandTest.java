@@ -7,7 +7,7 @@ import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
 import io.rotamq.server.cli.remote.RemoteCommands;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
@@ -84,16 +84,14 @@ class ClusterCommandTest {
     }
 
     private int status(int port) {
-        Surroundings surroundings =
-                new Surroundings(
+        CommandContext context =
+                new CommandContext(
                         Map.of(),
                         new PrintWriter(out, true),
                         new PrintWriter(new StringWriter(), true),
                         prompt -> null);
         CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create());
-        RemoteCommands.byName(surroundings)
-                .values()
-                .forEach(each -> root.addSubcommand(each.get()));
+        RemoteCommands.byName(context).values().forEach(each -> root.addSubcommand(each.get()));
         return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + port);
     }
 

@@ -3,7 +3,7 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.launcher.FreePort;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
@@ -203,13 +203,13 @@ class GroupsCommandTest {
     }
 
     private int run(String... arguments) {
-        Surroundings surroundings =
-                new Surroundings(
+        CommandContext context =
+                new CommandContext(
                         Map.of(),
                         new PrintWriter(out, true),
                         new PrintWriter(err, true),
                         prompt -> null);
-        return new Main(new FakeBroker(), new NeverStops()).run(surroundings, arguments);
+        return new Main(new FakeBroker(), new NeverStops()).run(context, arguments);
     }
 
     /** Nothing here starts a broker. */

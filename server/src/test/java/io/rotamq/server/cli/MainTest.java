@@ -2,7 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -210,12 +210,12 @@ class MainTest {
 
     private int run(String... arguments) {
         Map<String, String> environment = Map.of("ROTAMQ_ADMIN_PORT", "5", "HOME", "/");
-        Surroundings surroundings =
-                new Surroundings(
+        CommandContext context =
+                new CommandContext(
                         environment,
                         new PrintWriter(out, true),
                         new PrintWriter(err, true),
                         prompt -> password);
-        return new Main(broker, new Cli.StopAtOnce()).run(surroundings, arguments);
+        return new Main(broker, new Cli.StopAtOnce()).run(context, arguments);
     }
 }

@@ -3,7 +3,7 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class PasswdCostTest {
         PrintWriter writer = new PrintWriter(output, true);
         return new Main(Broker::start, new Cli.StopAtOnce())
                 .run(
-                        new Surroundings(Map.of(), writer, writer, _ -> "generated"),
+                        new CommandContext(Map.of(), writer, writer, _ -> "generated"),
                         "passwd",
                         "--iterations",
                         iterations,

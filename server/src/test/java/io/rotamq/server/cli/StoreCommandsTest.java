@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.durable.Content;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
@@ -31,13 +31,13 @@ class StoreCommandsTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        Surroundings surroundings =
-                new Surroundings(
+        CommandContext context =
+                new CommandContext(
                         Map.of(),
                         new PrintWriter(out, true),
                         new PrintWriter(err, true),
                         prompt -> null);
-        return new Main(new FakeBroker(), new NeverStops()).run(surroundings, arguments);
+        return new Main(new FakeBroker(), new NeverStops()).run(context, arguments);
     }
 
     private static final class NeverStops implements StopSignal {

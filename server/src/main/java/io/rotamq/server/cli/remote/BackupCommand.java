@@ -1,6 +1,6 @@
 package io.rotamq.server.cli.remote;
 
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -15,19 +15,19 @@ import tools.jackson.databind.JsonNode;
             "The broker goes on; the copy is as of one moment. rotamq restore makes a data"
                     + " directory of it."
         })
-final class BackupCommand extends GroupsCommand.Showing {
+final class BackupCommand extends GroupsCommand.JsonApiCommand {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
             description = "The target directory; must be new or empty.")
     private Path target = Path.of("");
 
-    BackupCommand(Surroundings surroundings) {
-        super(surroundings);
+    BackupCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         String directory = target.toAbsolutePath().normalize().toString();
         print(broker.post("/backup", Map.of("directory", directory)));
     }

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -17,16 +17,16 @@ import tools.jackson.databind.JsonNode;
 final class ClientsCommand {
     private ClientsCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new ClientsCommand())
-                .addSubcommand(new Listing(surroundings))
-                .addSubcommand(new Show(surroundings))
-                .addSubcommand(new Disconnect(surroundings))
-                .addSubcommand(new Delete(surroundings));
+                .addSubcommand(new Listing(context))
+                .addSubcommand(new Show(context))
+                .addSubcommand(new Disconnect(context))
+                .addSubcommand(new Delete(context));
     }
 
     @Command(name = "list", description = "Lists sessions.")
-    static final class Listing extends GroupsCommand.Showing {
+    static final class Listing extends GroupsCommand.JsonApiCommand {
         @Mixin private ListOptions list = new ListOptions();
 
         @Option(
@@ -35,12 +35,12 @@ final class ClientsCommand {
                 description = "connected, offline or all (default).")
         private String state = "all";
 
-        Listing(Surroundings surroundings) {
-            super(surroundings);
+        Listing(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(list.fetch(broker, "/api/v1/clients", Map.of("state", state), "items"));
         }
 
@@ -48,7 +48,7 @@ final class ClientsCommand {
         void table(JsonNode answer) {
             JsonTables.rows(
                     answer.path("items"),
-                    surroundings.out(),
+                    context.out(),
                     "client-id",
                     "node",
                     "connected",
@@ -63,16 +63,16 @@ final class ClientsCommand {
     }
 
     @Command(name = "show", description = "Shows a session and its subscriptions.")
-    static final class Show extends GroupsCommand.Showing {
+    static final class Show extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "CLIENT", description = "The client identifier.")
         private String id = "";
 
-        Show(Surroundings surroundings) {
-            super(surroundings);
+        Show(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get("/api/v1/client", Map.of("id", id)));
         }
 
@@ -80,7 +80,7 @@ final class ClientsCommand {
         void table(JsonNode answer) {
             JsonTables.fields(
                     answer,
-                    surroundings.out(),
+                    context.out(),
                     "client-id",
                     "node",
                     "connected",
@@ -94,7 +94,7 @@ final class ClientsCommand {
             printLine("");
             JsonTables.rows(
                     answer.path("subscriptions"),
-                    surroundings.out(),
+                    context.out(),
                     "filter",
                     "qos",
                     "identifier",
@@ -107,16 +107,16 @@ final class ClientsCommand {
     @Command(
             name = "disconnect",
             description = "Closes a client's connection. A persistent session stays.")
-    static final class Disconnect extends GroupsCommand.Showing {
+    static final class Disconnect extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "CLIENT", description = "The client identifier.")
         private String id = "";
 
-        Disconnect(Surroundings surroundings) {
-            super(surroundings);
+        Disconnect(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(
                     broker.post(
                             "/api/v1/client/disconnect" + AdminClient.query(Map.of("id", id)),
@@ -130,16 +130,16 @@ final class ClientsCommand {
     }
 
     @Command(name = "delete", description = "Disconnects a client and deletes its session.")
-    static final class Delete extends GroupsCommand.Showing {
+    static final class Delete extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "CLIENT", description = "The client identifier.")
         private String id = "";
 
-        Delete(Surroundings surroundings) {
-            super(surroundings);
+        Delete(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete("/api/v1/client", Map.of("id", id)));
         }
 

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -24,10 +24,10 @@ final class ClusterCommand implements Callable<Integer> {
 
     private ClusterCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new ClusterCommand())
-                .addSubcommand(new Status(surroundings))
-                .addSubcommand(new Remove(surroundings));
+                .addSubcommand(new Status(context))
+                .addSubcommand(new Remove(context));
     }
 
     @Override
@@ -39,19 +39,19 @@ final class ClusterCommand implements Callable<Integer> {
     @Command(
             name = "status",
             description = "Shows nodes, links, etcd and replicas, as the broker sees them.")
-    static final class Status extends GroupsCommand.Showing {
-        Status(Surroundings surroundings) {
-            super(surroundings);
+    static final class Status extends GroupsCommand.JsonApiCommand {
+        Status(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get("/cluster", Map.of()));
         }
 
         @Override
         void table(JsonNode answer) {
-            show(answer, surroundings.out());
+            show(answer, context.out());
         }
     }
 
@@ -61,7 +61,7 @@ final class ClusterCommand implements Callable<Integer> {
                 "Moves the replicas of a node, running or dead, to the other nodes.",
                 "Waits until they have moved; interrupting it does not stop them."
             })
-    static final class Remove extends GroupsCommand.Asking {
+    static final class Remove extends GroupsCommand.ApiCommand {
         private static final Duration POLL = Duration.ofMillis(250);
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Its cluster.node.")
@@ -80,34 +80,34 @@ final class ClusterCommand implements Callable<Integer> {
                         "Keep the node, and give up the slots that only its replaced disk held.")
         private boolean oldDisk;
 
-        Remove(Surroundings surroundings) {
-            super(surroundings);
+        Remove(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             if (!node.matches("[A-Za-z0-9._-]{1,64}")) {
                 throw new AdminClient.Failed(
-                        "\"" + Table.harmless(node) + "\" is not a node name", ExitStatus.USAGE);
+                        "\"" + Table.escapeControls(node) + "\" is not a node name",
+                        ExitStatus.USAGE);
             }
             broker.delete(
                     "/api/v1/cluster/nodes/" + node,
                     Map.of("force", String.valueOf(force), "old-disk", String.valueOf(oldDisk)));
             if (oldDisk) {
-                surroundings.out().println("The old disk of " + node + " is given up");
+                context.out().println("The old disk of " + node + " is given up");
                 return;
             }
             String shown = "";
             for (String now = progress(broker); !now.isEmpty(); now = progress(broker)) {
                 if (!now.equals(shown)) {
-                    surroundings.out().println(now);
-                    surroundings.out().flush();
+                    context.out().println(now);
+                    context.out().flush();
                     shown = now;
                 }
                 LockSupport.parkNanos(POLL.toNanos());
             }
-            surroundings
-                    .out()
+            context.out()
                     .println(
                             node
                                     + " is removed. If it still runs, stop it: its sessions then"
@@ -265,6 +265,6 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     private static String text(JsonNode node, String name) {
-        return Table.harmless(node.path(name).asString(""));
+        return Table.escapeControls(node.path(name).asString(""));
     }
 }

@@ -1,6 +1,6 @@
 package io.rotamq.server.cli.remote;
 
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "explain",
         description = "Predicts the deliveries of a publish, without publishing anything.")
-final class ExplainCommand extends GroupsCommand.Showing {
+final class ExplainCommand extends GroupsCommand.JsonApiCommand {
     @Option(
             names = {"-t", "--topic"},
             required = true,
@@ -54,12 +54,12 @@ final class ExplainCommand extends GroupsCommand.Showing {
             description = "A user property, such as the routing key.")
     private String property = "";
 
-    ExplainCommand(Surroundings surroundings) {
-        super(surroundings);
+    ExplainCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         print(
                 broker.get(
                         "/api/v1/explain",
@@ -87,9 +87,7 @@ final class ExplainCommand extends GroupsCommand.Showing {
         answer.path("excluded").forEach(each -> line("  excluded: ", each));
         answer.path("groups").forEach(this::group);
         if (answer.path("more-groups").asInt(0) > 0) {
-            surroundings
-                    .out()
-                    .printf("%n%s more groups are not shown.%n", answer.path("more-groups"));
+            context.out().printf("%n%s more groups are not shown.%n", answer.path("more-groups"));
         }
     }
 
@@ -101,7 +99,7 @@ final class ExplainCommand extends GroupsCommand.Showing {
                 terms.add(field + " " + group.path(field));
             }
         }
-        surroundings.out().println();
+        context.out().println();
         line(group.path("group").asString("") + terms, group);
         if (group.has("delivery")) {
             line("  if " + client + " is chosen: ", group.path("delivery"));
@@ -120,11 +118,11 @@ final class ExplainCommand extends GroupsCommand.Showing {
             members.add("", "and " + unlisted + " more", "", "");
         }
         if (!group.path("candidates").isEmpty()) {
-            members.print(surroundings.out());
+            members.print(context.out());
         }
     }
 
     private void line(String prefix, JsonNode item) {
-        surroundings.out().println(Table.harmless(prefix + item.path("text").asString("")));
+        context.out().println(Table.escapeControls(prefix + item.path("text").asString("")));
     }
 }

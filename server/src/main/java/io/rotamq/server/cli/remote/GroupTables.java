@@ -142,7 +142,7 @@ final class GroupTables {
                         : "share " + share + ", filter " + filter;
         int groups = answer.path("groups").asInt(0);
         out.println(
-                Table.harmless(
+                Table.escapeControls(
                         done
                                 + ": "
                                 + which

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -24,14 +24,14 @@ final class GroupsCommand implements Callable<Integer> {
 
     private GroupsCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new GroupsCommand())
-                .addSubcommand(new Listing(surroundings))
-                .addSubcommand(new Show(surroundings))
-                .addSubcommand(new Purge(surroundings))
-                .addSubcommand(new Rules(surroundings))
-                .addSubcommand(new SetRuleCommand(surroundings))
-                .addSubcommand(new ResetRuleCommand(surroundings));
+                .addSubcommand(new Listing(context))
+                .addSubcommand(new Show(context))
+                .addSubcommand(new Purge(context))
+                .addSubcommand(new Rules(context))
+                .addSubcommand(new SetRuleCommand(context))
+                .addSubcommand(new ResetRuleCommand(context));
     }
 
     @Override
@@ -40,42 +40,42 @@ final class GroupsCommand implements Callable<Integer> {
         return ExitStatus.USAGE;
     }
 
-    /** A subcommand that asks the broker something. */
-    abstract static class Asking implements Callable<Integer> {
-        final Surroundings surroundings;
+    /** A subcommand that calls the admin API of a running broker. */
+    abstract static class ApiCommand implements Callable<Integer> {
+        final CommandContext context;
 
         @Mixin private AdminOptions admin = new AdminOptions();
 
-        Asking(Surroundings surroundings) {
-            this.surroundings = surroundings;
+        ApiCommand(CommandContext context) {
+            this.context = context;
         }
 
-        /** Asks and prints the answer. */
-        abstract void ask(AdminClient broker) throws AdminClient.Failed;
+        /** Sends the requests and prints the result. */
+        abstract void execute(AdminClient broker) throws AdminClient.Failed;
 
         @Override
         public Integer call() {
-            try (AdminClient broker = admin.client(surroundings.environment())) {
-                ask(broker);
-                broker.warnings().forEach(surroundings::warn);
+            try (AdminClient broker = admin.client(context.environment())) {
+                execute(broker);
+                broker.warnings().forEach(context::warn);
                 return ExitStatus.OK;
             } catch (AdminOptions.BadAddress e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.USAGE;
             } catch (AdminClient.Failed e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return e.status();
             }
         }
     }
 
-    /** Asks for something that can be shown as JSON too. */
-    abstract static class Showing extends Asking {
+    /** One whose result is a table or, with {@code --json}, JSON. */
+    abstract static class JsonApiCommand extends ApiCommand {
         @Option(names = "--json", description = "Print JSON, for programs.")
         private boolean json;
 
-        Showing(Surroundings surroundings) {
-            super(surroundings);
+        JsonApiCommand(CommandContext context) {
+            super(context);
         }
 
         void print(JsonNode answer) {
@@ -83,8 +83,8 @@ final class GroupsCommand implements Callable<Integer> {
                 // JSON escapes only the ASCII controls; the escapes added here are JSON too.
                 answer.toPrettyString()
                         .lines()
-                        .map(Table::harmless)
-                        .forEach(surroundings.out()::println);
+                        .map(Table::escapeControls)
+                        .forEach(context.out()::println);
             } else {
                 table(answer);
             }
@@ -93,12 +93,12 @@ final class GroupsCommand implements Callable<Integer> {
         abstract void table(JsonNode answer);
 
         void printLine(String line) {
-            surroundings.out().println(Table.harmless(line));
+            context.out().println(Table.escapeControls(line));
         }
     }
 
     @Command(name = "list", description = "Lists all groups.")
-    static final class Listing extends Showing {
+    static final class Listing extends JsonApiCommand {
         @Mixin private ListOptions list = new ListOptions();
 
         @Option(
@@ -111,12 +111,12 @@ final class GroupsCommand implements Callable<Integer> {
         @Option(names = "--sort", paramLabel = "ORDER", description = "name or backlog.")
         private String sort = "";
 
-        Listing(Surroundings surroundings) {
-            super(surroundings);
+        Listing(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(
                     allNodes || list.isSet() || !sort.isEmpty()
                             ? list.fetch(broker, "/api/v1/groups", Map.of("sort", sort), "items")
@@ -125,12 +125,12 @@ final class GroupsCommand implements Callable<Integer> {
 
         @Override
         void table(JsonNode answer) {
-            GroupTables.list(answer, surroundings.out());
+            GroupTables.list(answer, context.out());
         }
     }
 
     @Command(name = "show", description = "Shows one group and its members.")
-    static final class Show extends Showing {
+    static final class Show extends JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
         @Mixin private ListOptions list = new ListOptions();
 
@@ -141,12 +141,12 @@ final class GroupsCommand implements Callable<Integer> {
                                 + " or limit.")
         private boolean allNodes;
 
-        Show(Surroundings surroundings) {
-            super(surroundings);
+        Show(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(
                     allNodes || list.isSet()
                             ? list.fetch(broker, "/api/v1/group", group.query(), "members")
@@ -155,7 +155,7 @@ final class GroupsCommand implements Callable<Integer> {
 
         @Override
         void table(JsonNode answer) {
-            GroupTables.group(answer, surroundings.out());
+            GroupTables.group(answer, context.out());
         }
     }
 
@@ -165,32 +165,32 @@ final class GroupsCommand implements Callable<Integer> {
                 "Lists the rules in the order in which they are matched, and the default.",
                 "The first rule that matches a group gives its options."
             })
-    static final class Rules extends Showing {
-        Rules(Surroundings surroundings) {
-            super(surroundings);
+    static final class Rules extends JsonApiCommand {
+        Rules(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get(RULES, Map.of()));
         }
 
         @Override
         void table(JsonNode answer) {
-            GroupTables.rules(answer, surroundings.out());
+            GroupTables.rules(answer, context.out());
         }
     }
 
     @Command(name = "purge", description = "Drops a group's backlog, on all nodes.")
-    static final class Purge extends Showing {
+    static final class Purge extends JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
 
-        Purge(Surroundings surroundings) {
-            super(surroundings);
+        Purge(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete("/api/v1/group/backlog", group.query()));
         }
 

@@ -1,6 +1,6 @@
 package io.rotamq.server.cli.remote;
 
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.Locale;
 import java.util.Map;
@@ -11,13 +11,13 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "openapi",
         description = "Lists a broker's API routes; --json prints the OpenAPI document.")
-final class OpenApiCommand extends GroupsCommand.Showing {
-    OpenApiCommand(Surroundings surroundings) {
-        super(surroundings);
+final class OpenApiCommand extends GroupsCommand.JsonApiCommand {
+    OpenApiCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         print(broker.get("/api/v1/openapi.json", Map.of()));
     }
 
@@ -34,6 +34,6 @@ final class OpenApiCommand extends GroupsCommand.Showing {
                         operation.path("summary").asString(""));
             }
         }
-        table.print(surroundings.out());
+        table.print(context.out());
     }
 }

@@ -2,8 +2,8 @@ package io.rotamq.server.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq publish}. */
 @Command(name = "publish", description = "Publishes one message through the admin port.")
-final class PublishCommand extends GroupsCommand.Showing {
+final class PublishCommand extends GroupsCommand.JsonApiCommand {
     private static final int MAX_FILE_BYTES = 16 << 20;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic name.")
@@ -65,12 +65,12 @@ final class PublishCommand extends GroupsCommand.Showing {
             description = "A user property; repeatable.")
     private List<String> userProperties = new ArrayList<>();
 
-    PublishCommand(Surroundings surroundings) {
-        super(surroundings);
+    PublishCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         Map<String, Object> all = new HashMap<>(properties);
         if (!userProperties.stream().allMatch(pair -> pair.contains("="))) {
             throw new AdminClient.Failed("--user-property needs NAME=VALUE", ExitStatus.USAGE);

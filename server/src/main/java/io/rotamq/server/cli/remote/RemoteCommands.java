@@ -1,6 +1,6 @@
 package io.rotamq.server.cli.remote;
 
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -10,21 +10,21 @@ public final class RemoteCommands {
     private RemoteCommands() {}
 
     /** Factories by command name, in the order of the help. */
-    public static Map<String, Supplier<Object>> byName(Surroundings surroundings) {
+    public static Map<String, Supplier<Object>> byName(CommandContext context) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("token", () -> TokenCommand.commandLine(surroundings));
-        commands.put("status", () -> new StatusCommand(surroundings));
-        commands.put("groups", () -> GroupsCommand.commandLine(surroundings));
-        commands.put("sharing", () -> SharingCommand.commandLine(surroundings));
-        commands.put("clients", () -> ClientsCommand.commandLine(surroundings));
-        commands.put("retained", () -> RetainedCommand.commandLine(surroundings));
-        commands.put("publish", () -> new PublishCommand(surroundings));
-        commands.put("streams", () -> StreamsCommand.commandLine(surroundings));
-        commands.put("cluster", () -> ClusterCommand.commandLine(surroundings));
-        commands.put("explain", () -> new ExplainCommand(surroundings));
-        commands.put("trace", () -> new TraceCommand(surroundings));
-        commands.put("openapi", () -> new OpenApiCommand(surroundings));
-        commands.put("backup", () -> new BackupCommand(surroundings));
+        commands.put("token", () -> TokenCommand.commandLine(context));
+        commands.put("status", () -> new StatusCommand(context));
+        commands.put("groups", () -> GroupsCommand.commandLine(context));
+        commands.put("sharing", () -> SharingCommand.commandLine(context));
+        commands.put("clients", () -> ClientsCommand.commandLine(context));
+        commands.put("retained", () -> RetainedCommand.commandLine(context));
+        commands.put("publish", () -> new PublishCommand(context));
+        commands.put("streams", () -> StreamsCommand.commandLine(context));
+        commands.put("cluster", () -> ClusterCommand.commandLine(context));
+        commands.put("explain", () -> new ExplainCommand(context));
+        commands.put("trace", () -> new TraceCommand(context));
+        commands.put("openapi", () -> new OpenApiCommand(context));
+        commands.put("backup", () -> new BackupCommand(context));
         return commands;
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,15 +14,15 @@ import tools.jackson.databind.JsonNode;
 final class RetainedCommand {
     private RetainedCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new RetainedCommand())
-                .addSubcommand(new Listing(surroundings))
-                .addSubcommand(new Show(surroundings))
-                .addSubcommand(new Delete(surroundings));
+                .addSubcommand(new Listing(context))
+                .addSubcommand(new Show(context))
+                .addSubcommand(new Delete(context));
     }
 
     @Command(name = "list", description = "Lists retained messages.")
-    static final class Listing extends GroupsCommand.Showing {
+    static final class Listing extends GroupsCommand.JsonApiCommand {
         @Mixin private ListOptions list = new ListOptions();
 
         @Parameters(
@@ -32,34 +32,34 @@ final class RetainedCommand {
                 description = "A topic filter (default: #).")
         private String filter = "";
 
-        Listing(Surroundings surroundings) {
-            super(surroundings);
+        Listing(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(list.fetch(broker, "/api/v1/retained", Map.of("filter", filter), "items"));
         }
 
         @Override
         void table(JsonNode answer) {
             JsonTables.rows(
-                    answer.path("items"), surroundings.out(), "topic", "qos", "bytes", "preview");
+                    answer.path("items"), context.out(), "topic", "qos", "bytes", "preview");
             printLine(ListOptions.footer(answer));
         }
     }
 
     @Command(name = "show", description = "Shows a retained message.")
-    static final class Show extends GroupsCommand.Showing {
+    static final class Show extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic name.")
         private String topic = "";
 
-        Show(Surroundings surroundings) {
-            super(surroundings);
+        Show(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get("/api/v1/retained/message", Map.of("topic", topic)));
         }
 
@@ -67,7 +67,7 @@ final class RetainedCommand {
         void table(JsonNode answer) {
             JsonTables.fields(
                     answer,
-                    surroundings.out(),
+                    context.out(),
                     "topic",
                     "qos",
                     "bytes",
@@ -81,16 +81,16 @@ final class RetainedCommand {
     @Command(
             name = "delete",
             description = "Deletes a retained message without notifying subscribers.")
-    static final class Delete extends GroupsCommand.Showing {
+    static final class Delete extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic name.")
         private String topic = "";
 
-        Delete(Surroundings surroundings) {
-            super(surroundings);
+        Delete(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete("/api/v1/retained/message", Map.of("topic", topic)));
         }
 

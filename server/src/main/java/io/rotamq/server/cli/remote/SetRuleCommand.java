@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
                     + " is reset or the broker stops. Of a rule with the same patterns, what is not"
                     + " said again stays."
         })
-final class SetRuleCommand extends GroupsCommand.Showing {
+final class SetRuleCommand extends GroupsCommand.JsonApiCommand {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private PatternOptions patterns = new PatternOptions();
 
@@ -123,12 +123,12 @@ final class SetRuleCommand extends GroupsCommand.Showing {
             description = "Whether clients may join: true or false.")
     private @Nullable String enabled;
 
-    SetRuleCommand(Surroundings surroundings) {
-        super(surroundings);
+    SetRuleCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         Map<String, String> stated = stated();
         if (stated.isEmpty()) {
             String command = spec.qualifiedName();
@@ -142,7 +142,7 @@ final class SetRuleCommand extends GroupsCommand.Showing {
 
     @Override
     void table(JsonNode answer) {
-        GroupTables.changed("set", answer, surroundings.out());
+        GroupTables.changed("set", answer, context.out());
     }
 
     private Map<String, String> stated() {

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 final class SharingCommand {
     private SharingCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new SharingCommand())
-                .addSubcommand(new Show(surroundings))
-                .addSubcommand(new Update(surroundings))
-                .addSubcommand(new Reset(surroundings));
+                .addSubcommand(new Show(context))
+                .addSubcommand(new Update(context))
+                .addSubcommand(new Reset(context));
     }
 
     private static void printSettings(JsonNode answer, PrintWriter out) {
@@ -32,28 +32,28 @@ final class SharingCommand {
     }
 
     @Command(name = "show", description = "Shows the effective settings.")
-    static final class Show extends GroupsCommand.Showing {
+    static final class Show extends GroupsCommand.JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
 
-        Show(Surroundings surroundings) {
-            super(surroundings);
+        Show(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get("/api/v1/sharing", group.optionalQuery()));
         }
 
         @Override
         void table(JsonNode answer) {
-            printSettings(answer, surroundings.out());
+            printSettings(answer, context.out());
         }
     }
 
     @Command(
             name = "set",
             description = "Changes settings at once, on all nodes and across restarts.")
-    static final class Update extends GroupsCommand.Showing {
+    static final class Update extends GroupsCommand.JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
 
         @Option(
@@ -74,12 +74,12 @@ final class SharingCommand {
         @Option(names = "--key", paramLabel = "K", description = "The routing key of key_shared.")
         private @Nullable String key;
 
-        Update(Surroundings surroundings) {
-            super(surroundings);
+        Update(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             Map<String, String> body = new HashMap<>();
             body.put("enabled", enabled);
             body.put("strategy", strategy);
@@ -91,26 +91,26 @@ final class SharingCommand {
 
         @Override
         void table(JsonNode answer) {
-            printSettings(answer, surroundings.out());
+            printSettings(answer, context.out());
         }
     }
 
     @Command(name = "reset", description = "Removes what was set at runtime.")
-    static final class Reset extends GroupsCommand.Showing {
+    static final class Reset extends GroupsCommand.JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
 
-        Reset(Surroundings surroundings) {
-            super(surroundings);
+        Reset(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete("/api/v1/sharing", group.optionalQuery()));
         }
 
         @Override
         void table(JsonNode answer) {
-            printSettings(answer, surroundings.out());
+            printSettings(answer, context.out());
         }
     }
 }

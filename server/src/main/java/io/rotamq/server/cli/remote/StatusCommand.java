@@ -1,20 +1,20 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq status}. */
 @Command(name = "status", description = "Shows the health, counters and drops of all nodes.")
-final class StatusCommand extends GroupsCommand.Showing {
-    StatusCommand(Surroundings surroundings) {
-        super(surroundings);
+final class StatusCommand extends GroupsCommand.JsonApiCommand {
+    StatusCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         print(broker.get("/api/v1/overview", Map.of()));
     }
 
@@ -22,7 +22,7 @@ final class StatusCommand extends GroupsCommand.Showing {
     void table(JsonNode answer) {
         JsonTables.rows(
                 answer.path("nodes"),
-                surroundings.out(),
+                context.out(),
                 "node",
                 "version",
                 "uptime-seconds",
@@ -32,8 +32,8 @@ final class StatusCommand extends GroupsCommand.Showing {
                 "memory-bytes",
                 "health");
         printLine("");
-        JsonTables.fields(answer, surroundings.out(), "groups", "retained");
-        JsonTables.counts(answer.path("counters"), surroundings.out(), "COUNTER");
-        JsonTables.counts(answer.path("dropped"), surroundings.out(), "DROPPED");
+        JsonTables.fields(answer, context.out(), "groups", "retained");
+        JsonTables.counts(answer.path("counters"), context.out(), "COUNTER");
+        JsonTables.counts(answer.path("dropped"), context.out(), "DROPPED");
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.server.cli.terminal.Surroundings;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +14,15 @@ import tools.jackson.databind.JsonNode;
 final class StreamSubscriptionCommands {
     private StreamSubscriptionCommands() {}
 
-    static List<Object> all(Surroundings surroundings) {
+    static List<Object> all(CommandContext context) {
         return List.of(
-                new Create(surroundings),
-                new Update(surroundings),
-                new Delete(surroundings),
-                new Seek(surroundings),
-                new Pause(surroundings),
-                new Resume(surroundings),
-                new SendBack(surroundings));
+                new Create(context),
+                new Update(context),
+                new Delete(context),
+                new Seek(context),
+                new Pause(context),
+                new Resume(context),
+                new SendBack(context));
     }
 
     /** Names a subscription, and prints its state afterwards. */
@@ -36,8 +36,8 @@ final class StreamSubscriptionCommands {
                 description = "The subscription's topic filter; needed only if there is a choice.")
         @Nullable String filter;
 
-        OfSubscription(Surroundings surroundings) {
-            super(surroundings);
+        OfSubscription(CommandContext context) {
+            super(context);
         }
 
         String path(String action) throws AdminClient.Failed {
@@ -104,8 +104,8 @@ final class StreamSubscriptionCommands {
                 description = "skip (default) or hold keys that no consumer's filter matches.")
         private @Nullable String unmatchedKeys;
 
-        Declaring(Surroundings surroundings) {
-            super(surroundings);
+        Declaring(CommandContext context) {
+            super(context);
         }
 
         Map<String, Object> options() {
@@ -129,12 +129,12 @@ final class StreamSubscriptionCommands {
                 description = Position.ALLOWED + ". Default: earliest.")
         private @Nullable String start;
 
-        Create(Surroundings surroundings) {
-            super(surroundings);
+        Create(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             put("share", share);
             put("filter", filter);
             explainTime(start);
@@ -147,12 +147,12 @@ final class StreamSubscriptionCommands {
             name = "update-subscription",
             description = "Changes the given options of a subscription.")
     static final class Update extends Declaring {
-        Update(Surroundings surroundings) {
-            super(surroundings);
+        Update(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.patch(path(""), options()));
         }
     }
@@ -161,12 +161,12 @@ final class StreamSubscriptionCommands {
             name = "unsubscribe",
             description = "Deletes a subscription; its consumers become an ordinary share group.")
     static final class Delete extends OfSubscription {
-        Delete(Surroundings surroundings) {
-            super(surroundings);
+        Delete(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete(path(""), Map.of()));
         }
 
@@ -184,12 +184,12 @@ final class StreamSubscriptionCommands {
         @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
         private @Nullable String partition;
 
-        Seek(Surroundings surroundings) {
-            super(surroundings);
+        Seek(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             explainTime(position);
             put("to", position);
             put("partition", partition);
@@ -199,24 +199,24 @@ final class StreamSubscriptionCommands {
 
     @Command(name = "pause", description = "Stops the deliveries of a subscription.")
     static final class Pause extends OfSubscription {
-        Pause(Surroundings surroundings) {
-            super(surroundings);
+        Pause(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.post(path("/pause"), request));
         }
     }
 
     @Command(name = "resume", description = "Lets a paused subscription deliver again.")
     static final class Resume extends OfSubscription {
-        Resume(Surroundings surroundings) {
-            super(surroundings);
+        Resume(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.post(path("/resume"), request));
         }
     }
@@ -226,8 +226,8 @@ final class StreamSubscriptionCommands {
         private long sent;
         private long left = Long.MAX_VALUE;
 
-        SendBack(Surroundings surroundings) {
-            super(surroundings);
+        SendBack(CommandContext context) {
+            super(context);
         }
 
         /**
@@ -235,7 +235,7 @@ final class StreamSubscriptionCommands {
          * meanwhile.
          */
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             while (left > 0) {
                 JsonNode answer = broker.post(path("/redrive"), request);
                 long examined = answer.path("examined").asLong();

@@ -45,7 +45,7 @@ final class StreamTables {
 
     static void stream(JsonNode stream, PrintWriter out) {
         out.println(
-                Table.harmless(
+                Table.escapeControls(
                         "Stream "
                                 + text(stream, "name")
                                 + ": "
@@ -78,7 +78,7 @@ final class StreamTables {
         if (!stream.path("unreachable").isEmpty()
                 || !stream.path("unavailable-partitions").isEmpty()) {
             out.println(
-                    Table.harmless(
+                    Table.escapeControls(
                             "The figures of %s are incomplete: %s"
                                     .formatted(
                                             text(stream, "name"),
@@ -111,12 +111,12 @@ final class StreamTables {
     private static void subscription(JsonNode subscription, PrintWriter out) {
         out.println();
         out.println(
-                Table.harmless(
+                Table.escapeControls(
                         summary(subscription)
                                 + ", "
                                 + pairs(subscription, "blocked-keys", "consumers")));
         out.println(
-                Table.harmless(
+                Table.escapeControls(
                         "Options: "
                                 + pairs(
                                         subscription,

@@ -3,8 +3,8 @@ package io.rotamq.server.cli.remote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
@@ -33,16 +33,16 @@ final class StreamsCommand implements Callable<Integer> {
 
     private StreamsCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         CommandLine streams =
                 new CommandLine(new StreamsCommand())
-                        .addSubcommand(new Create(surroundings))
-                        .addSubcommand(new Listing(surroundings))
-                        .addSubcommand(new Show(surroundings))
-                        .addSubcommand(new Update(surroundings))
-                        .addSubcommand(new Delete(surroundings))
-                        .addSubcommand(new Read(surroundings));
-        StreamSubscriptionCommands.all(surroundings).forEach(streams::addSubcommand);
+                        .addSubcommand(new Create(context))
+                        .addSubcommand(new Listing(context))
+                        .addSubcommand(new Show(context))
+                        .addSubcommand(new Update(context))
+                        .addSubcommand(new Delete(context))
+                        .addSubcommand(new Read(context));
+        StreamSubscriptionCommands.all(context).forEach(streams::addSubcommand);
         return streams;
     }
 
@@ -59,14 +59,14 @@ final class StreamsCommand implements Callable<Integer> {
     /**
      * A subcommand about one stream. The broker checks the options, as it does those of the API.
      */
-    abstract static class OfStream extends GroupsCommand.Showing {
+    abstract static class OfStream extends GroupsCommand.JsonApiCommand {
         final Map<String, Object> request = new LinkedHashMap<>();
 
         @Parameters(index = "0", paramLabel = "STREAM", description = "The name of the stream.")
         String stream = "";
 
-        OfStream(Surroundings surroundings) {
-            super(surroundings);
+        OfStream(CommandContext context) {
+            super(context);
         }
 
         String streamPath() throws AdminClient.Failed {
@@ -94,12 +94,12 @@ final class StreamsCommand implements Callable<Integer> {
             if (position != null
                     && Position.parse(position).orElse(null) instanceof Position.Time time
                     && !position.endsWith("Z")) {
-                surroundings.err().println(Table.harmless(position) + " is " + time + " (UTC).");
+                context.err().println(Table.escapeControls(position) + " is " + time + " (UTC).");
             }
         }
 
         void say(String line) {
-            surroundings.out().println(Table.harmless(line));
+            context.out().println(Table.escapeControls(line));
         }
     }
 
@@ -141,8 +141,8 @@ final class StreamsCommand implements Callable<Integer> {
                 description = "Let SUBSCRIBE declare durable subscriptions.")
         private @Nullable Boolean clientSubscriptions;
 
-        Declaring(Surroundings surroundings) {
-            super(surroundings);
+        Declaring(CommandContext context) {
+            super(context);
         }
 
         Map<String, Object> options() {
@@ -167,12 +167,12 @@ final class StreamsCommand implements Callable<Integer> {
                 description = "client-id (default), topic, topic-level:N or user-property:NAME.")
         private @Nullable String key;
 
-        Create(Surroundings surroundings) {
-            super(surroundings);
+        Create(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             put("name", stream);
             put("partitions", partitions);
             put("key", key);
@@ -187,31 +187,31 @@ final class StreamsCommand implements Callable<Integer> {
 
     @Command(name = "update", description = "Changes the given options of a stream.")
     static final class Update extends Declaring {
-        Update(Surroundings surroundings) {
-            super(surroundings);
+        Update(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.patch(streamPath(), options()));
         }
 
         @Override
         void table(JsonNode answer) {
-            StreamTables.stream(answer, surroundings.out());
+            StreamTables.stream(answer, context.out());
         }
     }
 
     @Command(name = "list", description = "Lists all streams.")
-    static final class Listing extends GroupsCommand.Showing {
+    static final class Listing extends GroupsCommand.JsonApiCommand {
         @Mixin private ListOptions list = new ListOptions();
 
-        Listing(Surroundings surroundings) {
-            super(surroundings);
+        Listing(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(
                     list.isSet()
                             ? list.fetch(broker, STREAMS, Map.of(), "streams")
@@ -222,12 +222,10 @@ final class StreamsCommand implements Callable<Integer> {
         void table(JsonNode answer) {
             JsonNode streams = answer.path("streams");
             if (!list.isSet() || !streams.isEmpty()) {
-                StreamTables.list(streams, surroundings.out());
+                StreamTables.list(streams, context.out());
             }
             if (list.isSet()) {
-                surroundings
-                        .out()
-                        .println(streams.size() + " of " + answer.path("total").asLong(0));
+                context.out().println(streams.size() + " of " + answer.path("total").asLong(0));
             }
         }
     }
@@ -236,29 +234,29 @@ final class StreamsCommand implements Callable<Integer> {
             name = "show",
             description = "Shows a stream, and the lag and blocked keys of its subscriptions.")
     static final class Show extends OfStream {
-        Show(Surroundings surroundings) {
-            super(surroundings);
+        Show(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get(streamPath(), Map.of()));
         }
 
         @Override
         void table(JsonNode answer) {
-            StreamTables.stream(answer, surroundings.out());
+            StreamTables.stream(answer, context.out());
         }
     }
 
     @Command(name = "delete", description = "Deletes a stream with its messages and subscriptions.")
     static final class Delete extends OfStream {
-        Delete(Surroundings surroundings) {
-            super(surroundings);
+        Delete(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.delete(streamPath(), Map.of()));
         }
 
@@ -290,12 +288,12 @@ final class StreamsCommand implements Callable<Integer> {
         @Option(names = "--limit", paramLabel = "N", description = "Stop after so many messages.")
         private long limit = Long.MAX_VALUE;
 
-        Read(Surroundings surroundings) {
-            super(surroundings);
+        Read(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             if (limit < 1) {
                 throw new AdminClient.Failed("--limit must be at least 1", ExitStatus.USAGE);
             }
@@ -314,7 +312,7 @@ final class StreamsCommand implements Callable<Integer> {
          */
         private void read(AdminClient broker, int index, long end) throws AdminClient.Failed {
             String next = from;
-            while (limit > 0 && !surroundings.out().checkError()) {
+            while (limit > 0 && !context.out().checkError()) {
                 JsonNode page =
                         broker.get(
                                         streamPath() + "/messages",

@@ -2,9 +2,9 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,17 +24,17 @@ import tools.jackson.databind.node.ObjectNode;
 final class TokenCommand {
     private TokenCommand() {}
 
-    static CommandLine commandLine(Surroundings surroundings) {
+    static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new TokenCommand())
-                .addSubcommand(new Create(surroundings))
-                .addSubcommand(new Listing(surroundings))
-                .addSubcommand(new Revoke(surroundings))
-                .addSubcommand(new WhoAmI(surroundings));
+                .addSubcommand(new Create(context))
+                .addSubcommand(new Listing(context))
+                .addSubcommand(new Revoke(context))
+                .addSubcommand(new WhoAmI(context));
     }
 
     /** Works on the tokens file; the broker need not run. */
     abstract static class OnFile implements Callable<Integer> {
-        final Surroundings surroundings;
+        final CommandContext context;
 
         @Option(
                 names = {"-f", "--file"},
@@ -43,8 +43,8 @@ final class TokenCommand {
                 description = "The file that admin.tokens-file names.")
         private Path tokensFile = Path.of("");
 
-        OnFile(Surroundings surroundings) {
-            this.surroundings = surroundings;
+        OnFile(CommandContext context) {
+            this.context = context;
         }
 
         abstract void run(Path file) throws IOException;
@@ -55,7 +55,7 @@ final class TokenCommand {
                 run(tokensFile);
                 return ExitStatus.OK;
             } catch (IOException e) {
-                surroundings.complain(e);
+                context.printError(e);
                 return ExitStatus.USAGE;
             }
         }
@@ -72,16 +72,16 @@ final class TokenCommand {
         @Option(names = "--role", paramLabel = "ROLE", description = "viewer (default) or admin.")
         private Role role = Role.VIEWER;
 
-        Create(Surroundings surroundings) {
-            super(surroundings);
+        Create(CommandContext context) {
+            super(context);
         }
 
         @Override
         void run(Path file) throws IOException {
             boolean first = !Files.exists(file);
-            surroundings.out().println(TokensFile.create(file, name, role));
+            context.out().println(TokensFile.create(file, name, role));
             if (first) {
-                surroundings.complain(
+                context.printError(
                         "created " + file + "; set admin.tokens-file to it and reload the broker");
             }
         }
@@ -92,8 +92,8 @@ final class TokenCommand {
         @Option(names = "--json", description = "Print JSON, for programs.")
         private boolean json;
 
-        Listing(Surroundings surroundings) {
-            super(surroundings);
+        Listing(CommandContext context) {
+            super(context);
         }
 
         @Override
@@ -108,9 +108,9 @@ final class TokenCommand {
                                             .put("name", token.name())
                                             .put("role", token.role().label()));
             if (json) {
-                surroundings.out().println(answer.toPrettyString());
+                context.out().println(answer.toPrettyString());
             } else {
-                JsonTables.rows(items, surroundings.out(), "name", "role");
+                JsonTables.rows(items, context.out(), "name", "role");
             }
         }
     }
@@ -125,8 +125,8 @@ final class TokenCommand {
                 description = "The token's name, which the audit log shows.")
         private String name = "";
 
-        Revoke(Surroundings surroundings) {
-            super(surroundings);
+        Revoke(CommandContext context) {
+            super(context);
         }
 
         @Override
@@ -134,25 +134,24 @@ final class TokenCommand {
             if (!TokensFile.revoke(file, name)) {
                 throw new IOException(file + ": no token is named " + name);
             }
-            surroundings.out().println("Revoked " + name);
+            context.out().println("Revoked " + name);
         }
     }
 
     @Command(name = "whoami", description = "Asks a broker for the name and role of your token.")
-    static final class WhoAmI extends GroupsCommand.Showing {
-        WhoAmI(Surroundings surroundings) {
-            super(surroundings);
+    static final class WhoAmI extends GroupsCommand.JsonApiCommand {
+        WhoAmI(CommandContext context) {
+            super(context);
         }
 
         @Override
-        void ask(AdminClient broker) throws AdminClient.Failed {
+        void execute(AdminClient broker) throws AdminClient.Failed {
             print(broker.get("/api/v1/whoami", Map.of()));
         }
 
         @Override
         void table(JsonNode answer) {
-            JsonTables.fields(
-                    answer, surroundings.out(), "name", "role", "tokens", "node", "version");
+            JsonTables.fields(answer, context.out(), "name", "role", "tokens", "node", "version");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Surroundings;
 import io.rotamq.server.cli.terminal.Table;
 import io.rotamq.server.text.Numbers;
 import java.math.BigInteger;
@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "trace",
         description = "Records what happens to the messages of a client, filter or group.")
-final class TraceCommand extends GroupsCommand.Asking {
+final class TraceCommand extends GroupsCommand.ApiCommand {
     private static final String TRACES = "/api/v1/traces";
     private static final Duration POLL = Duration.ofMillis(250);
     private static final DateTimeFormatter TIME =
@@ -75,12 +75,12 @@ final class TraceCommand extends GroupsCommand.Asking {
             description = "Instead of starting a trace: list, show ID, stop ID or delete ID.")
     private List<String> action = new ArrayList<>();
 
-    TraceCommand(Surroundings surroundings) {
-        super(surroundings);
+    TraceCommand(CommandContext context) {
+        super(context);
     }
 
     @Override
-    void ask(AdminClient broker) throws AdminClient.Failed {
+    void execute(AdminClient broker) throws AdminClient.Failed {
         if (action.isEmpty()) {
             start(broker);
             return;
@@ -127,12 +127,12 @@ final class TraceCommand extends GroupsCommand.Asking {
         String path = TRACES + "/" + id;
         Thread onSignal = new Thread(() -> stop(broker, path), "stop-trace");
         Runtime.getRuntime().addShutdownHook(onSignal);
-        surroundings.complain(
+        context.printError(
                 "trace %s runs for %s s or %s events; Ctrl-C stops it"
                         .formatted(id, trace.path("seconds"), trace.path("max-events")));
         try {
             follow(broker, path);
-            if (surroundings.out().checkError()) {
+            if (context.out().checkError()) {
                 stop(broker, path);
             }
         } finally {
@@ -152,7 +152,7 @@ final class TraceCommand extends GroupsCommand.Asking {
         try {
             broker.post(path + "/stop", Map.of());
         } catch (AdminClient.Failed e) {
-            surroundings.warn("the trace runs on until its limits: " + e.getMessage());
+            context.warn("the trace runs on until its limits: " + e.getMessage());
         }
     }
 
@@ -173,7 +173,7 @@ final class TraceCommand extends GroupsCommand.Asking {
     /** Until the trace ends or the output is closed. */
     private void follow(AdminClient broker, String path) throws AdminClient.Failed {
         String cursor = "";
-        while (!surroundings.out().checkError()) {
+        while (!context.out().checkError()) {
             JsonNode page = broker.get(path, Map.of("cursor", cursor));
             page.path("events").forEach(event -> println(json ? event.toString() : line(event)));
             cursor = page.path("next-cursor").asString("");
@@ -181,7 +181,7 @@ final class TraceCommand extends GroupsCommand.Asking {
                 continue;
             }
             if (page.has("ended-by")) {
-                surroundings.complain(
+                context.printError(
                         "trace " + state(page) + " with " + page.path("recorded") + " events");
                 return;
             }
@@ -217,7 +217,7 @@ final class TraceCommand extends GroupsCommand.Asking {
                     each.path("recorded"),
                     state(each));
         }
-        table.print(surroundings.out());
+        table.print(context.out());
     }
 
     private static String state(JsonNode trace) {
@@ -235,7 +235,7 @@ final class TraceCommand extends GroupsCommand.Asking {
     }
 
     private void println(String line) {
-        surroundings.out().println(Table.harmless(line));
+        context.out().println(Table.escapeControls(line));
     }
 
     private static AdminClient.Failed usage(String message) {

@@ -18,7 +18,7 @@ public interface PasswordPrompt {
 
     /** On the terminal, twice and without echo; without a terminal, a line of standard input. */
     @SuppressWarnings("SystemConsoleNull") // the Javadoc allows null
-    static PasswordPrompt ofTheProcess() {
+    static PasswordPrompt fromConsole() {
         return prompt -> {
             Console console = System.console();
             if (console == null || !console.isTerminal()) {

@@ -23,7 +23,7 @@ public final class Table {
     public void add(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
-            row.add(harmless(cell.toString()));
+            row.add(escapeControls(cell.toString()));
         }
         rows.add(row);
     }
@@ -45,7 +45,7 @@ public final class Table {
     }
 
     /** Escapes control, format and line separator characters as JSON would. */
-    public static String harmless(String text) {
+    public static String escapeControls(String text) {
         return UNPRINTABLE
                 .matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement(escaped(match.group())));

@@ -10,24 +10,24 @@ import java.util.Map;
  * @param environment the variables of the process
  * @param out for results
  * @param err for messages
- * @param password asks for one
+ * @param password prompts for a password
  */
-public record Surroundings(
+public record CommandContext(
         Map<String, String> environment,
         PrintWriter out,
         PrintWriter err,
         PasswordPrompt password) {
 
-    /** Writes a message as this program's. */
-    public void complain(Exception wrong) {
-        complain(FileErrors.describe(wrong));
+    /** Prints to standard error, prefixed with the program's name. */
+    public void printError(Exception failure) {
+        printError(FileErrors.describe(failure));
     }
 
-    public void complain(String message) {
-        err.println("rotamq: " + Table.harmless(message));
+    public void printError(String message) {
+        err.println("rotamq: " + Table.escapeControls(message));
     }
 
     public void warn(String message) {
-        complain("warning: " + message);
+        printError("warning: " + message);
     }
 }
