@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqtt <- core <- {storage <- replication, cluster} <- server}, and nothing else. */
@@ -136,7 +136,7 @@ class ModulesTest {
                                                 "org.slf4j..",
                                                 "io.netty..")
                                         .or(resideInAnyPackage(ITS_LIBRARIES))
-                                        .or(belongTo(type(Luggage.class)))))
+                                        .or(belongTo(type(SessionSnapshot.class)))))
                 .because("frames and entries are the core's, and only a session's luggage is more")
                 .check(Production.CLASSES);
     }

@@ -187,17 +187,17 @@ public final class ConnectHandler {
             refuse(connect, client, noRoom, "the sessions take as much memory as they may");
             return;
         }
-        ConnectProperties asked = connect.properties();
+        ConnectProperties requested = connect.properties();
         int aliases =
                 Math.min(
-                        asked.topicAliasMaximum(),
+                        requested.topicAliasMaximum(),
                         loop.settings().protocol().outboundTopicAliasMaximum());
         client.transport()
                 .established(
                         connect.version(),
-                        asked.maximumPacketSize(),
+                        requested.maximumPacketSize(),
                         aliases,
-                        asked.requestProblemInformation());
+                        requested.requestProblemInformation());
         sessions.connected(opened.entry(), expiry, connect.will());
         client.attach(new ConnectionState(connect, opened.entry(), login.identity()));
         Connack connack = policy.connack(connect, opened);
@@ -235,10 +235,10 @@ public final class ConnectHandler {
 
     private void accept(Connect connect, Connack connack, ClientConnection client) {
         loop.meter().count(Counter.CONNECTS_ACCEPTED);
-        ConnectProperties asked = connect.properties();
+        ConnectProperties requested = connect.properties();
         client.accept(
                 connack,
-                new Session.ClientLimits(asked.receiveMaximum(), asked.maximumPacketSize()),
+                new Session.ClientLimits(requested.receiveMaximum(), requested.maximumPacketSize()),
                 policy.keepAlive(connect));
     }
 

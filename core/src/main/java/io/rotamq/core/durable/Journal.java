@@ -28,7 +28,7 @@ public final class Journal {
     private final Host host;
     private final LatencyRecorder latencies;
     private final Deque<Batch> pool = new ArrayDeque<>();
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<PendingAction> awaitingCommit = new ArrayDeque<>();
     private final Deque<Runnable> awaitingSubmit = new ArrayDeque<>();
     private Batch open = new Batch();
     private long written;
@@ -70,7 +70,7 @@ public final class Journal {
         }
     }
 
-    private record Waiting(long position, Action action) {}
+    private record PendingAction(long position, Action action) {}
 
     public Journal(Store store, Host host) {
         this(store, host, new LatencyRecorder());
@@ -142,7 +142,7 @@ public final class Journal {
         } else if (committed == written) {
             action.committed();
         } else {
-            waiting.add(new Waiting(written, action));
+            awaitingCommit.add(new PendingAction(written, action));
         }
     }
 
@@ -211,9 +211,10 @@ public final class Journal {
 
     private void runDueActions() {
         boolean failed = failure != null;
-        while (!waiting.isEmpty()
-                && (failed || Objects.requireNonNull(waiting.peek()).position() <= committed)) {
-            Action action = waiting.remove().action();
+        while (!awaitingCommit.isEmpty()
+                && (failed
+                        || Objects.requireNonNull(awaitingCommit.peek()).position() <= committed)) {
+            Action action = awaitingCommit.remove().action();
             if (failed) {
                 action.failed();
             } else {

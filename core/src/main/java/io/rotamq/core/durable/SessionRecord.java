@@ -141,7 +141,7 @@ public record SessionRecord(
         RecordReader in = RecordReader.value(Kind.SESSION, value, WITH_USER);
         String clientId = in.text();
         long expiry = in.varint();
-        long away = in.varint() - 1;
+        long offlineSince = in.varint() - 1;
         Will will = in.flag() ? readWill(in) : null;
         MigrationState migrationState = MigrationState.LOCAL;
         String username = in.version() == WITH_USER ? in.text() : null;
@@ -149,7 +149,7 @@ public record SessionRecord(
             migrationState = in.flag() ? MigrationState.TRANSFERRED : MigrationState.OFFERED;
         }
         in.end();
-        return new SessionRecord(id, clientId, expiry, away, will, migrationState)
+        return new SessionRecord(id, clientId, expiry, offlineSince, will, migrationState)
                 .withUsername(username);
     }
 

@@ -18,8 +18,8 @@ public final class StoredMessage {
     private static final AtomicIntegerFieldUpdater<StoredMessage> REFERENCES =
             AtomicIntegerFieldUpdater.newUpdater(StoredMessage.class, "references");
 
-    private static final AtomicIntegerFieldUpdater<StoredMessage> OPEN =
-            AtomicIntegerFieldUpdater.newUpdater(StoredMessage.class, "open");
+    private static final AtomicIntegerFieldUpdater<StoredMessage> UNSUBMITTED =
+            AtomicIntegerFieldUpdater.newUpdater(StoredMessage.class, "unsubmitted");
 
     private static final AtomicLongFieldUpdater<StoredMessage> AWAITING =
             AtomicLongFieldUpdater.newUpdater(StoredMessage.class, "awaiting");
@@ -27,13 +27,13 @@ public final class StoredMessage {
     private final long id;
     private final long shards;
     private volatile int references = 1;
-    private volatile int open;
+    private volatile int unsubmitted;
     private volatile long awaiting;
 
     /**
      * Cleared after use, since it refers to the publish. Only the last shard to submit touches it.
      */
-    private @Nullable Runnable handed;
+    private @Nullable Runnable onAllSubmitted;
 
     private volatile boolean written;
     private volatile boolean confirmed;
@@ -43,17 +43,18 @@ public final class StoredMessage {
      *
      * @param shards bit set of the shards that write references, apart from the publisher's own
      *     part
-     * @param handed run once, by the last of these shards to submit
+     * @param onAllSubmitted run once, by the last of these shards to submit
      */
-    public StoredMessage(long id, long shards, Runnable handed) {
-        this(id, shards, handed, 1 + Long.bitCount(shards));
+    public StoredMessage(long id, long shards, Runnable onAllSubmitted) {
+        this(id, shards, onAllSubmitted, 1 + Long.bitCount(shards));
     }
 
-    private StoredMessage(long id, long shards, @Nullable Runnable handed, int open) {
+    private StoredMessage(
+            long id, long shards, @Nullable Runnable onAllSubmitted, int unsubmitted) {
         this.id = id;
         this.shards = shards;
-        this.handed = handed;
-        this.open = open;
+        this.onAllSubmitted = onAllSubmitted;
+        this.unsubmitted = unsubmitted;
     }
 
     /** A message that is written at once by the holder of its first reference. */
@@ -125,7 +126,7 @@ public final class StoredMessage {
     public boolean publisherSubmitted() {
         boolean last = countSubmitted();
         if (last) {
-            handed = null;
+            onAllSubmitted = null;
         }
         return last;
     }
@@ -135,8 +136,8 @@ public final class StoredMessage {
         if (!countSubmitted()) {
             return;
         }
-        Runnable last = handed;
-        handed = null;
+        Runnable last = onAllSubmitted;
+        onAllSubmitted = null;
         if (last != null) {
             last.run();
         }
@@ -144,7 +145,7 @@ public final class StoredMessage {
 
     /** True for the last shard that had references to submit. */
     private boolean countSubmitted() {
-        int remaining = OPEN.decrementAndGet(this);
+        int remaining = UNSUBMITTED.decrementAndGet(this);
         assert remaining >= 0 : "a shard submitted its references twice";
         return remaining == 0;
     }

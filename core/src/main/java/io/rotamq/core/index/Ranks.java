@@ -76,7 +76,7 @@ public final class Ranks<T extends Ranked> {
 
     /** With an entry that was not there, at its place. */
     public Ranks<T> with(T entry) {
-        int chunk = chunkOf(entry.place());
+        int chunk = chunkOf(entry.position());
         if (chunk < 0) {
             if (chunks.length == 0) {
                 return new Ranks<>(new Ranked[][] {{entry}});
@@ -84,7 +84,7 @@ public final class Ranks<T extends Ranked> {
             chunk = 0;
         }
         Ranked[] old = chunks[chunk];
-        int at = -1 - find(old, entry.place());
+        int at = -1 - find(old, entry.position());
         if (old.length < CHUNK) {
             return replaced(chunk, 1, inserted(old, at, entry));
         }
@@ -139,7 +139,7 @@ public final class Ranks<T extends Ranked> {
         int high = chunks.length - 1;
         while (low < high) {
             int middle = low + high + 1 >> 1;
-            if (chunks[middle][0].place() <= place) {
+            if (chunks[middle][0].position() <= place) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -153,7 +153,7 @@ public final class Ranks<T extends Ranked> {
         int high = chunk.length - 1;
         while (low <= high) {
             int middle = low + high >>> 1;
-            long there = chunk[middle].place();
+            long there = chunk[middle].position();
             if (there == place) {
                 return middle;
             }

@@ -2,6 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -62,15 +63,15 @@ final class InboundTransfers {
             return;
         }
         incomplete.computeIfAbsent(request, _ -> new ArrayList<>()).addAll(chunk.items());
-        Luggage received =
+        SessionSnapshot received =
                 chunk.last()
-                        ? Luggage.read(Objects.requireNonNull(incomplete.remove(request)))
+                        ? SessionSnapshot.read(Objects.requireNonNull(incomplete.remove(request)))
                         : null;
         if (received == null) {
             return;
         }
         router.replies.begin(request);
-        if (!received.isRest()) {
+        if (!received.isMessagesOnly()) {
             new Offer(request, router.peers.process(from), received).claim();
         } else if (!router.onShardOf(
                 chunk.clientId(), shard -> shard.inbound.deliverForwarded(request, received))) {
@@ -88,12 +89,12 @@ final class InboundTransfers {
                 request.node(), new Frame.Moved(request.id(), verdict, revision), sender);
     }
 
-    private void deliverForwarded(Request request, Luggage messages) {
+    private void deliverForwarded(Request request, SessionSnapshot messages) {
         deliverForwarded(messages, verdict -> reply(request, verdict, 0));
     }
 
     /** Queues forwarded messages for a session of this shard, and replies after the commit. */
-    void deliverForwarded(Luggage messages, Consumer<Frame.Verdict> reply) {
+    void deliverForwarded(SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
         SessionEntry entry = sessions.find(messages.session().clientId());
         if (entry == null || entry.isSuperseded() || entry.registration() == null) {
             reply.accept(Frame.Verdict.NOT_OWNER);
@@ -107,7 +108,7 @@ final class InboundTransfers {
      * Loads a session that this node now owns, and replies once it is committed and its
      * subscriptions are registered.
      */
-    void load(Request request, Luggage snapshot, boolean willPublished) {
+    void load(Request request, SessionSnapshot snapshot, boolean willPublished) {
         Cluster cluster = router.cluster;
         SessionEntry entry = snapshots.load(snapshot);
         List<SubscriptionFilter> filters =
@@ -133,7 +134,7 @@ final class InboundTransfers {
     /**
      * Loads a frozen copy, and continues once it is committed and its subscriptions are registered.
      */
-    void loadFrozen(Luggage snapshot, Runnable then) {
+    void loadFrozen(SessionSnapshot snapshot, Runnable then) {
         String clientId = snapshots.loadFrozen(snapshot).clientId();
         List<SubscriptionFilter> filters =
                 snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
@@ -172,12 +173,12 @@ final class InboundTransfers {
     private final class Offer implements AcquireCallback {
         private final Request request;
         private final long incarnation;
-        private final Luggage snapshot;
+        private final SessionSnapshot snapshot;
         private int attemptsLeft = CLAIM_ATTEMPTS;
         private boolean claimable = true;
         private boolean willPublished;
 
-        Offer(Request request, long incarnation, Luggage snapshot) {
+        Offer(Request request, long incarnation, SessionSnapshot snapshot) {
             this.request = request;
             this.incarnation = incarnation;
             this.snapshot = snapshot;

@@ -1,8 +1,8 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -89,7 +89,7 @@ final class MessageForwarding {
     }
 
     private void forward(SessionEntry entry, String owner, boolean heartbeat) {
-        Luggage queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
+        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
         if (heartbeat || !queued.deliveries().isEmpty()) {
             new Batch(queued).send(owner);
         }
@@ -97,7 +97,7 @@ final class MessageForwarding {
 
     /** Ends an evicted session that was not transferred, and forwards its plain messages. */
     void endAndForward(SessionEntry entry) {
-        Luggage queued = snapshots.drainQueued(entry, MigrationState.LOCAL);
+        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.LOCAL);
         sessions.endEvicted(entry);
         if (!queued.deliveries().isEmpty()) {
             // Before the commit, a crash would have them sent twice.
@@ -107,11 +107,11 @@ final class MessageForwarding {
 
     /** Messages for a session, retried until they reach its current owner. */
     private final class Batch {
-        private final Luggage messages;
+        private final SessionSnapshot messages;
         private final int count;
         private final long deadline = loop.now() + TIMEOUT_MILLIS;
 
-        Batch(Luggage messages) {
+        Batch(SessionSnapshot messages) {
             this.messages = messages;
             this.count = messages.deliveries().size();
             inFlight += count;

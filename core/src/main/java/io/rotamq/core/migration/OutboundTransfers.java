@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -134,7 +134,7 @@ final class OutboundTransfers {
         /** Sending to a silent node would only put the session in doubt. */
         private void begin(Runnable done, long deadline) {
             if (!router.peers.isSilent(request.node())) {
-                Luggage snapshot = snapshots.snapshot(entry);
+                SessionSnapshot snapshot = snapshots.snapshot(entry);
                 entry.migrationState(MigrationState.TRANSFERRED);
                 loop.afterCommit(() -> send(snapshot, done));
             } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
@@ -151,7 +151,7 @@ final class OutboundTransfers {
             end(new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0));
         }
 
-        private void send(Luggage snapshot, Runnable done) {
+        private void send(SessionSnapshot snapshot, Runnable done) {
             sender.ask(
                     request,
                     snapshot,

@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
 import java.util.ArrayList;
@@ -60,7 +61,11 @@ final class ReliableSender {
      * @param answered called once; with {@link Frame.Verdict#GONE} if the outcome will never be
      *     known
      */
-    void ask(Request request, Luggage snapshot, Framing framing, Consumer<Frame.Moved> answered) {
+    void ask(
+            Request request,
+            SessionSnapshot snapshot,
+            Framing framing,
+            Consumer<Frame.Moved> answered) {
         ask(request, frames(snapshot, framing), answered);
     }
 
@@ -150,7 +155,7 @@ final class ReliableSender {
         }
     }
 
-    private static List<Frame> frames(Luggage snapshot, Framing framing) {
+    private static List<Frame> frames(SessionSnapshot snapshot, Framing framing) {
         List<Frame> frames = new ArrayList<>();
         List<Luggage.Item> piece = new ArrayList<>();
         int size = 0;
@@ -170,7 +175,7 @@ final class ReliableSender {
     }
 
     /** Sends an unsolicited transfer until it is answered. */
-    void push(Request request, Luggage content, Consumer<Frame.Moved> answered) {
+    void push(Request request, SessionSnapshot content, Consumer<Frame.Moved> answered) {
         String clientId = content.session().clientId();
         ask(
                 request,

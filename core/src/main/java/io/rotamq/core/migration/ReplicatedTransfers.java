@@ -1,8 +1,8 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.adoption.Signal;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -103,7 +103,7 @@ final class ReplicatedTransfers {
     }
 
     private void transmit(SessionEntry entry, Request request, boolean willDue, Runnable done) {
-        Luggage snapshot = snapshots.snapshot(entry);
+        SessionSnapshot snapshot = snapshots.snapshot(entry);
         entry.snapshots(
                 entry.snapshots() == SessionEntry.Snapshots.NONE
                         ? SessionEntry.Snapshots.LATEST

@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
@@ -62,7 +63,7 @@ final class SessionFetcher {
          * @param snapshot null if no session is available; otherwise the request must be answered
          *     with a verdict
          */
-        void found(Request request, @Nullable Luggage snapshot);
+        void found(Request request, @Nullable SessionSnapshot snapshot);
     }
 
     /**
@@ -237,7 +238,7 @@ final class SessionFetcher {
             }
             items.addAll(chunk.items());
             boolean none = chunk.last() && chunk.items().isEmpty();
-            Luggage snapshot = chunk.last() && !none ? Luggage.read(items) : null;
+            SessionSnapshot snapshot = chunk.last() && !none ? SessionSnapshot.read(items) : null;
             if (snapshot == null && !none) {
                 // More chunks follow; those lost with a broken link are resent.
                 return;

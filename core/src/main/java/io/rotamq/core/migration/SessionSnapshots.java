@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.Clock;
@@ -31,24 +31,24 @@ public final class SessionSnapshots {
     }
 
     /** Copies an evicted session. */
-    Luggage snapshot(SessionEntry entry) {
+    SessionSnapshot snapshot(SessionEntry entry) {
         return entry.session()
                 .transfer()
                 .snapshot(clock, entry.pendingWill(), highWaterMarks.get());
     }
 
-    SessionEntry load(Luggage snapshot) {
+    SessionEntry load(SessionSnapshot snapshot) {
         SessionEntry entry = sessions.adopt(snapshot.session());
         entry.session().transfer().importSnapshot(snapshot, clock, arrivals);
         return entry;
     }
 
     /** Removes the queued plain messages from an evicted session. */
-    Luggage drainQueued(SessionEntry entry, MigrationState custody) {
+    SessionSnapshot drainQueued(SessionEntry entry, MigrationState custody) {
         return entry.session().transfer().takeQueued(clock, custody);
     }
 
-    void loadQueued(SessionEntry entry, Luggage messages) {
+    void loadQueued(SessionEntry entry, SessionSnapshot messages) {
         entry.session().transfer().importForwarded(messages, clock, arrivals);
     }
 
@@ -59,7 +59,7 @@ public final class SessionSnapshots {
     }
 
     /** Loads a copy that stays frozen until the registry decides on it. */
-    SessionEntry loadFrozen(Luggage snapshot) {
+    SessionEntry loadFrozen(SessionSnapshot snapshot) {
         SessionEntry entry = sessions.adopt(snapshot.session());
         entry.session()
                 .transfer()

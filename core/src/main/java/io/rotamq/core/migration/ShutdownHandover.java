@@ -1,8 +1,8 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -114,7 +114,7 @@ final class ShutdownHandover {
         }
         int preferred = successors.indexOf(RendezvousHash.owner(clientId, successors));
         String successor = successors.get((preferred + refusals) % successors.size());
-        Luggage snapshot = snapshots.snapshot(entry);
+        SessionSnapshot snapshot = snapshots.snapshot(entry);
         Offer offer =
                 new Offer(entry, loop.unsolicitedRequest(successor), snapshot.size(), refusals);
         offers.put(clientId, offer);

@@ -151,7 +151,7 @@ public final class RegistryAnnouncer implements Announcer {
         }
         AnnouncedRecord announced = recordFor(key(member));
         Member known = announced.member;
-        if (known != null && known.place() > member.place()) {
+        if (known != null && known.position() > member.position()) {
             // This member belongs to an ending session whose client has already reconnected.
             return;
         }

@@ -28,9 +28,9 @@ public final class Route {
     /**
      * A group in a route.
      *
-     * @param place orders the groups by creation
+     * @param position orders the groups by creation
      */
-    public record Entry(long place, Group group) implements Ranked {}
+    public record Entry(long position, Group group) implements Ranked {}
 
     /** Bit set of shard indexes. */
     public long shards() {
@@ -79,7 +79,7 @@ public final class Route {
 
     /** Null if no destination remains. */
     public @Nullable Route without(Entry group) {
-        int at = groups.find(group.place());
+        int at = groups.find(group.position());
         return at < 0 ? this : new Route(shards, peers, groups.without(at)).orNull();
     }
 

@@ -52,7 +52,7 @@ public final class Routes {
     private volatile SharingPermission permission;
 
     /** Set before the shards start. */
-    private Announcer announcer = Announcer.NOBODY;
+    private Announcer announcer = Announcer.NONE;
 
     private @Nullable KeyOwnerResolver keyOwnerResolver;
 
@@ -337,7 +337,7 @@ public final class Routes {
      */
     public interface Announcer {
         /** For a standalone node. */
-        Announcer NOBODY =
+        Announcer NONE =
                 new Announcer() {
                     @Override
                     public void plain(TopicFilter filter, int shard, boolean subscribed) {}

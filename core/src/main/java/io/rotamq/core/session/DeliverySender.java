@@ -225,8 +225,8 @@ final class DeliverySender {
      */
     private void transmitWhenCommitted(Connection to, InflightDelivery delivery) {
         MessageStore messageStore = port.messageStore();
-        boolean waits = delivery.qos == 2 && delivery.ref != null;
-        if (messageStore == null || (awaitingCommit.isEmpty() && !waits)) {
+        boolean needsCommit = delivery.qos == 2 && delivery.ref != null;
+        if (messageStore == null || (awaitingCommit.isEmpty() && !needsCommit)) {
             transmit(to, delivery, delivery.sent);
             return;
         }

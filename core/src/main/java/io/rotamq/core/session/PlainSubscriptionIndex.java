@@ -222,7 +222,7 @@ public final class PlainSubscriptionIndex {
     /** Null if no subscription remains. */
     private static @Nullable Ranks<Subscription> without(
             @Nullable Ranks<Subscription> before, @Nullable Subscription subscription) {
-        int at = before == null || subscription == null ? -1 : before.find(subscription.place());
+        int at = before == null || subscription == null ? -1 : before.find(subscription.position());
         if (before == null || at < 0) {
             return before;
         }

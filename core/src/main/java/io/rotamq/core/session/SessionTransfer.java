@@ -1,10 +1,10 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
@@ -59,21 +59,24 @@ public final class SessionTransfer {
      * A snapshot of the offline session, which stays unchanged.
      *
      * @param will the will that is still to be published
-     * @param horizon for each series of message identities, the last one that this node has seen
+     * @param highWaterMarks for each series of message identities, the last one that this node has
+     *     seen
      */
-    public Luggage snapshot(Clock clock, @Nullable Will will, List<Long> horizon) {
+    public SessionSnapshot snapshot(Clock clock, @Nullable Will will, List<Long> highWaterMarks) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        subscriptions.values().forEach(each -> builder.subscription(each.record(Luggage.SESSION)));
+        subscriptions
+                .values()
+                .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
         state.inbound.stream().forEach(builder::inbound);
         outbox.unfinished.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
-        Luggage.Past history = known.past(horizon);
+        SessionSnapshot.History history = known.past(highWaterMarks);
         Receipts receipts = port.receipts();
         if (receipts != null) {
             Set<Long> seen = new LinkedHashSet<>(history.seen());
             receipts.forEach(session.storeId(), seen::add);
-            history = new Luggage.Past(List.copyOf(seen), history.horizon());
+            history = new SessionSnapshot.History(List.copyOf(seen), history.highWaterMarks());
             renewReceipts(receipts, 1);
         }
         return builder.session(state.record(), will, history);
@@ -149,7 +152,7 @@ public final class SessionTransfer {
     }
 
     /** Queued plain messages, and the action that removes them once the new owner has them. */
-    public record QueuedMessages(Luggage messages, Runnable remove) {}
+    public record QueuedMessages(SessionSnapshot messages, Runnable remove) {}
 
     /** Like {@link #takeQueued}, but the messages stay stored. */
     public QueuedMessages copyQueued(Clock clock) {
@@ -187,7 +190,7 @@ public final class SessionTransfer {
     }
 
     /** Removes the queued plain messages, for the node that owns the client's session now. */
-    public Luggage takeQueued(Clock clock, MigrationState migrationState) {
+    public SessionSnapshot takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         outbox.unfinished.movePlainTo(builder);
         return builder.messagesOnly(migrationState);
@@ -210,18 +213,18 @@ public final class SessionTransfer {
      *
      * @param arrivalNumbers supplies this shard's arrival numbers
      */
-    public void importSnapshot(Luggage snapshot, Clock clock, LongSupplier arrivalNumbers) {
+    public void importSnapshot(SessionSnapshot snapshot, Clock clock, LongSupplier arrivalNumbers) {
         importSnapshot(snapshot, clock, arrivalNumbers, MigrationState.LOCAL);
     }
 
     /** As {@link MigrationState#OFFERED}, the copy is frozen until the registry decides on it. */
     public void importSnapshot(
-            Luggage snapshot,
+            SessionSnapshot snapshot,
             Clock clock,
             LongSupplier arrivalNumbers,
             MigrationState migrationState) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
-        deduplicator().resume(snapshot.past());
+        deduplicator().resume(snapshot.history());
         SessionRecord imported = snapshot.session();
         state.username(imported.username());
         SessionChange updated =
@@ -252,7 +255,7 @@ public final class SessionTransfer {
         }
         Receipts receipts = port.receipts();
         if (receipts != null) {
-            for (long identity : snapshot.past().seen()) {
+            for (long identity : snapshot.history().seen()) {
                 receipts.add(session.storeId(), identity, 0);
                 receipts.put(batch(port), session.storeId(), identity, 0);
             }
@@ -268,7 +271,8 @@ public final class SessionTransfer {
      * Queues the messages that a previous owner forwards. Duplicates are skipped, and messages that
      * no subscription matches any more are counted as dropped.
      */
-    public void importForwarded(Luggage snapshot, Clock clock, LongSupplier arrivalNumbers) {
+    public void importForwarded(
+            SessionSnapshot snapshot, Clock clock, LongSupplier arrivalNumbers) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         boolean following = snapshot.session().migrationState() == MigrationState.TRANSFERRED;
         Deduplicator deduplicator = session.deduplicator;

@@ -23,7 +23,7 @@ public record Subscription(
         implements Ranked {
     /** Subscriptions to the same filter are ordered by generation. */
     @Override
-    public long place() {
+    public long position() {
         return generation();
     }
 

@@ -177,7 +177,7 @@ final class BacklogDispatcher {
                 accounting.notifyOfferer(next);
             }
         } else {
-            // The offering member resumed it after the check in place().
+            // The offering member resumed it after the check in tryDispatch().
             dispatcher.returnCredit(member, message);
             backlog.resumed(next);
         }

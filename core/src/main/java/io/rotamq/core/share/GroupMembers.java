@@ -71,7 +71,7 @@ public final class GroupMembers {
             while (group.roster().has(free)) {
                 free++;
             }
-            member.place(free);
+            member.position(free);
             if (member.recipient().isDurable()) {
                 durable.incrementAndGet();
             }

@@ -57,12 +57,12 @@ public final class Member extends Candidate {
 
     /** The wait list of the backlog queues that wait for this member. Owner shard only. */
     IndexedHeap<BacklogQueue> waitList() {
-        IndexedHeap<BacklogQueue> waiting = waitList;
-        if (waiting == null) {
-            waiting = new IndexedHeap<>(BacklogQueue.Index.READY);
-            waitList = waiting;
+        IndexedHeap<BacklogQueue> queues = waitList;
+        if (queues == null) {
+            queues = new IndexedHeap<>(BacklogQueue.Index.READY);
+            waitList = queues;
         }
-        return waiting;
+        return queues;
     }
 
     /**
@@ -74,8 +74,8 @@ public final class Member extends Candidate {
 
     @Override
     public boolean isAwaitedBefore(DispatchAttempt.SourceQueue queue) {
-        IndexedHeap<BacklogQueue> waiting = waitList;
-        return waiting != null && !waiting.isEmpty() && !queue.waitsIn(waiting);
+        IndexedHeap<BacklogQueue> queues = waitList;
+        return queues != null && !queues.isEmpty() && !queue.waitsIn(queues);
     }
 
     /**

@@ -14,7 +14,7 @@ public abstract class Candidate implements Ranked {
     private volatile KeyFilter keys = KeyFilter.ALL_KEYS;
 
     /** Set by the group before the member is visible to other shards. */
-    private long place;
+    private long position;
 
     private volatile long onlineSince = Long.MAX_VALUE;
 
@@ -55,13 +55,13 @@ public abstract class Candidate implements Ranked {
 
     /** Its join position, from 1, which orders the members of a group. */
     @Override
-    public final long place() {
-        return place;
+    public final long position() {
+        return position;
     }
 
     /** Set once, by the group. */
-    public final void place(long given) {
-        place = given;
+    public final void position(long given) {
+        position = given;
     }
 
     /**

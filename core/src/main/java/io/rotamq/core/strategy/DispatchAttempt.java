@@ -180,7 +180,7 @@ public final class DispatchAttempt {
     public Grant grant() {
         Grant granted = grant;
         if (granted == null) {
-            throw new IllegalStateException("nobody was chosen");
+            throw new IllegalStateException("no member was chosen");
         }
         return granted;
     }

@@ -26,8 +26,8 @@ final class Failover implements Strategy {
         if (roster.rotationSize() == 0) {
             return null;
         }
-        long place = active.get();
-        int index = Math.max(0, roster.find(place, 0));
+        long position = active.get();
+        int index = Math.max(0, roster.find(position, 0));
         Candidate member = roster.inRotation(index);
         Answer answer = attempt.tryOwner(member);
         if (answer == Answer.UNAVAILABLE) {
@@ -42,7 +42,7 @@ final class Failover implements Strategy {
      */
     private @Nullable Candidate next(Roster roster, int tried, DispatchAttempt attempt) {
         boolean lost = attempt.isGone(roster.inRotation(tried));
-        long place = roster.inRotation(tried).place();
+        long position = roster.inRotation(tried).position();
         for (int index : bySeniority(roster)) {
             Candidate member = roster.inRotation(index);
             if (index == tried) {
@@ -50,7 +50,7 @@ final class Failover implements Strategy {
             }
             Answer answer = attempt.tryOwner(member);
             if (answer == Answer.ACCEPTED && lost && !attempt.isDryRun()) {
-                active.compareAndSet(place, member.place());
+                active.compareAndSet(position, member.position());
             }
             if (answer != Answer.UNAVAILABLE) {
                 return answer == Answer.ACCEPTED ? member : null;
@@ -92,9 +92,9 @@ final class Failover implements Strategy {
     @Override
     public void rosterChanges(Roster from, Roster to) {
         if (spansNodes(to)) {
-            active.set(to.inRotation(bySeniority(to)[0]).place());
+            active.set(to.inRotation(bySeniority(to)[0]).position());
         } else if (to.find(active.get(), 0) < 0) {
-            active.set(to.rotationSize() == 0 ? 0 : to.inRotation(0).place());
+            active.set(to.rotationSize() == 0 ? 0 : to.inRotation(0).position());
         }
     }
 

@@ -54,7 +54,7 @@ final class PublisherCursor {
      * Moves to the member, unless another shard has moved the cursor since {@code from} was read.
      */
     void move(long from, Candidate member, int index) {
-        if (word.compareAndSet(from, member.place())) {
+        if (word.compareAndSet(from, member.position())) {
             hint = index;
         }
     }

@@ -38,11 +38,11 @@ public final class Roster {
     }
 
     public Roster without(Candidate member) {
-        int at = members.find(member.place());
+        int at = members.find(member.position());
         if (at < 0) {
             return this;
         }
-        int index = rotation.find(member.place());
+        int index = rotation.find(member.position());
         return new Roster(members.without(at), index < 0 ? rotation : rotation.without(index));
     }
 
@@ -50,9 +50,9 @@ public final class Roster {
      * This roster with the member added to or removed from the rotation, as its state now requires.
      */
     public Roster refreshed(Candidate member) {
-        int index = rotation.find(member.place());
+        int index = rotation.find(member.position());
         boolean inRotation = member.isInRotation();
-        if (index >= 0 == inRotation || members.find(member.place()) < 0) {
+        if (index >= 0 == inRotation || members.find(member.position()) < 0) {
             return this;
         }
         return new Roster(members, inRotation ? rotation.with(member) : rotation.without(index));
@@ -100,7 +100,7 @@ public final class Roster {
     /** The number of local members in the rotation; they come first. */
     public int localRotationSize() {
         int size = rotation.size();
-        if (size == 0 || rotation.get(size - 1).place() < ELSEWHERE) {
+        if (size == 0 || rotation.get(size - 1).position() < ELSEWHERE) {
             return size;
         }
         return -1 - rotation.find(ELSEWHERE);
@@ -121,7 +121,7 @@ public final class Roster {
      * @param hint the index to check first
      */
     int find(long position, int hint) {
-        return hint < rotation.size() && rotation.get(hint).place() == position
+        return hint < rotation.size() && rotation.get(hint).position() == position
                 ? hint
                 : rotation.find(position);
     }

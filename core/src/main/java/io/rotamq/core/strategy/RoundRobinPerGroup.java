@@ -62,7 +62,7 @@ final class RoundRobinPerGroup implements Strategy {
             return;
         }
         int at = used % size;
-        int found = to.find(from.inRotation(at).place(), at);
+        int found = to.find(from.inRotation(at).position(), at);
         int index = found >= 0 ? found : -1 - found;
         cursor.set(index < to.rotationSize() ? index : 0);
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RanksTest {
-    private record Entry(long place) implements Ranked {}
+    private record Entry(long position) implements Ranked {}
 
     @Test
     void isEmptyToBeginWith() {
@@ -31,13 +31,13 @@ class RanksTest {
             if (grows) {
                 Entry entry =
                         new Entry(random.nextBoolean() ? step * 10L : random.nextInt(300_000));
-                if (expected.putIfAbsent(entry.place(), entry) == null) {
+                if (expected.putIfAbsent(entry.position(), entry) == null) {
                     ranks = ranks.with(entry);
                 }
             } else if (!expected.isEmpty()) {
                 Entry entry = ranks.get(random.nextInt(ranks.size()));
-                ranks = ranks.without(ranks.find(entry.place()));
-                expected.remove(entry.place());
+                ranks = ranks.without(ranks.find(entry.position()));
+                expected.remove(entry.position());
             }
             if (step % 1_000 == 0) {
                 assertThat(list(ranks)).isEqualTo(new ArrayList<>(expected.values()));
@@ -78,7 +78,7 @@ class RanksTest {
         Ranks<Entry> ranks = Ranks.of(sorted);
         assertThat(list(ranks)).isEqualTo(sorted);
         assertThat(ranks.find(Ranks.CHUNK)).isEqualTo(Ranks.CHUNK);
-        assertThat(ranks.get(2 * Ranks.CHUNK).place()).isEqualTo(2 * Ranks.CHUNK);
+        assertThat(ranks.get(2 * Ranks.CHUNK).position()).isEqualTo(2 * Ranks.CHUNK);
     }
 
     private static List<Entry> list(Ranks<Entry> ranks) {

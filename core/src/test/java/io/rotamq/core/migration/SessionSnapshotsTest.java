@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.NodeInternals;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.Store.Kind;
@@ -32,9 +32,9 @@ class SessionSnapshotsTest {
         SessionEntry leaving = entry(here, id);
         NodeInternals.lifecycle(here.shard(leaving.session().shard())).evict(leaving);
         leaving.migrationState(MigrationState.TRANSFERRED);
-        Luggage luggage =
+        SessionSnapshot luggage =
                 NodeInternals.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
-        Luggage arrived = Luggage.of(luggage.items());
+        SessionSnapshot arrived = SessionSnapshot.of(luggage.items());
         assertThat(arrived.toString()).isEqualTo(luggage.toString());
         assertThat(NodeInternals.directory(there.node()).claim(id, 1)).isEqualTo(1);
         Objects.requireNonNull(NodeInternals.snapshots(there.shard(1)).load(arrived));
@@ -45,7 +45,8 @@ class SessionSnapshotsTest {
     private void follow(SessionEntry leaving) {
         SessionSnapshots from = NodeInternals.snapshots(here.shard(leaving.session().shard()));
         leaving.session().transfer().snapshotAccepted();
-        Luggage rest = Luggage.of(from.drainQueued(leaving, MigrationState.LOCAL).items());
+        SessionSnapshot rest =
+                SessionSnapshot.of(from.drainQueued(leaving, MigrationState.LOCAL).items());
         NodeInternals.snapshots(there.shard(1))
                 .loadQueued(entry(there, leaving.session().clientId()), rest);
         from.deleteMoved(leaving);

@@ -6,7 +6,7 @@ import io.rotamq.core.ClusterClient;
 import io.rotamq.core.Node;
 import io.rotamq.core.NodeInternals;
 import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -40,7 +40,7 @@ class ReplayTest {
             play(new Random(seed));
             Node again = recovered(store.crash());
             for (String id : IDS) {
-                Luggage expected = state(live, id);
+                SessionSnapshot expected = state(live, id);
                 assertThat(lines(state(again, id)))
                         .as("%s with seed %d", id, seed)
                         .isEqualTo(lines(expected));
@@ -106,7 +106,7 @@ class ReplayTest {
     }
 
     /** Taken from memory, as for another node. */
-    private static Luggage state(Node node, String id) {
+    private static SessionSnapshot state(Node node, String id) {
         return NodeInternals.lifecycle(node.shard(0))
                 .find(id)
                 .session()
@@ -114,7 +114,7 @@ class ReplayTest {
                 .snapshot(CLOCK, null, List.of());
     }
 
-    private static List<String> lines(Luggage state) {
+    private static List<String> lines(SessionSnapshot state) {
         HexFormat hex = HexFormat.of();
         return state.items().stream()
                 .map(

@@ -137,13 +137,13 @@ class RosterTest {
             Roster roster = crowd.roster();
             Message message = Messages.from(publisher, 1);
             Candidate member = crowd.strategy.choose(roster, message, claim.reset(message));
-            if (member != null && roster.find(member.place(), 0) < 0) {
+            if (member != null && roster.find(member.position(), 0) < 0) {
                 throw new AssertionError("chose somebody who is not in the roster");
             }
             chosen.incrementAndGet();
             long last = 0;
             for (int i = 0; i < roster.rotationSize(); i++) {
-                long place = roster.inRotation(i).place();
+                long place = roster.inRotation(i).position();
                 if (place <= last) {
                     throw new AssertionError("out of order");
                 }

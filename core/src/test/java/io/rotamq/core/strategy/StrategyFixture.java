@@ -50,7 +50,7 @@ final class StrategyFixture {
         Candidate member = new FakeMember(recipient, Grant.of(qos, false, false, 0, 1), keeps);
         recipients.put(name, recipient);
         members.put(name, member);
-        member.place(++places);
+        member.position(++places);
         replace(roster.with(member));
         return member;
     }

@@ -1,6 +1,6 @@
 package io.rotamq.core.migration.snapshot;
 
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.strategy.Message;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,10 +54,10 @@ public final class Deduplicator {
     }
 
     /** Continues from the previous owner's state. */
-    public void resume(Luggage.Past past) {
+    public void resume(SessionSnapshot.History past) {
         migrated = true;
         past.seen().forEach(this::remember);
-        past.horizon().forEach(horizon::extend);
+        past.highWaterMarks().forEach(horizon::extend);
     }
 
     /**
@@ -65,11 +65,11 @@ public final class Deduplicator {
      *
      * @param latest of each series, the last message that this node has had
      */
-    public Luggage.Past past(List<Long> latest) {
+    public SessionSnapshot.History past(List<Long> latest) {
         HighWaterMarks next = new HighWaterMarks();
         horizon.marks().forEach(next::extend);
         latest.forEach(next::extend);
-        return new Luggage.Past(List.copyOf(seen), next.marks());
+        return new SessionSnapshot.History(List.copyOf(seen), next.marks());
     }
 
     /** Whether a message that arrived directly is to be delivered. */

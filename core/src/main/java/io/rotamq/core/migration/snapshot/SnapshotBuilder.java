@@ -2,10 +2,10 @@ package io.rotamq.core.migration.snapshot;
 
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
@@ -35,7 +35,7 @@ public final class SnapshotBuilder {
     }
 
     public void inbound(int packetId) {
-        inbound.add(new InboundRecord(Luggage.SESSION, packetId));
+        inbound.add(new InboundRecord(SessionSnapshot.SESSION, packetId));
     }
 
     /** Deliveries are restored in the order in which they are added. */
@@ -48,7 +48,13 @@ public final class SnapshotBuilder {
         long sequence = deliveries.size() + 1L;
         deliveries.add(
                 new DeliveryRecord(
-                        Luggage.SESSION, sequence, number(message), terms, group, stage, packetId));
+                        SessionSnapshot.SESSION,
+                        sequence,
+                        number(message),
+                        terms,
+                        group,
+                        stage,
+                        packetId));
     }
 
     private long number(Message message) {
@@ -62,21 +68,26 @@ public final class SnapshotBuilder {
         return number;
     }
 
-    public Luggage session(SessionRecord current, @Nullable Will will, Luggage.Past past) {
+    public SessionSnapshot session(
+            SessionRecord current, @Nullable Will will, SessionSnapshot.History past) {
         SessionRecord record =
                 new SessionRecord(
-                        Luggage.SESSION, clientId, current.expiry(), current.offlineSince(), will);
+                        SessionSnapshot.SESSION,
+                        clientId,
+                        current.expiry(),
+                        current.offlineSince(),
+                        will);
         return build(record.withUsername(current.username()), past);
     }
 
     /** Only the messages, for a node that has the session already. */
-    public Luggage messagesOnly(MigrationState custody) {
+    public SessionSnapshot messagesOnly(MigrationState custody) {
         return build(
-                new SessionRecord(Luggage.SESSION, clientId, 0, 0, null, custody),
-                Luggage.Past.NONE);
+                new SessionRecord(SessionSnapshot.SESSION, clientId, 0, 0, null, custody),
+                SessionSnapshot.History.NONE);
     }
 
-    private Luggage build(SessionRecord session, Luggage.Past past) {
-        return new Luggage(session, subscriptions, inbound, messages, deliveries, past);
+    private SessionSnapshot build(SessionRecord session, SessionSnapshot.History past) {
+        return new SessionSnapshot(session, subscriptions, inbound, messages, deliveries, past);
     }
 }

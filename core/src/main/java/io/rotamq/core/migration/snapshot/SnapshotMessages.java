@@ -1,8 +1,8 @@
 package io.rotamq.core.migration.snapshot;
 
 import io.rotamq.core.durable.Content;
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -18,7 +18,8 @@ public final class SnapshotMessages {
      * By their number in the snapshot. They get local arrival numbers in their original order, so
      * that a group to which they return keeps that order.
      */
-    public static Map<Long, Message> restore(Luggage snapshot, Clock clock, LongSupplier arrivals) {
+    public static Map<Long, Message> restore(
+            SessionSnapshot snapshot, Clock clock, LongSupplier arrivals) {
         Map<Long, Message> messages = new HashMap<>();
         Map<String, Publisher> publishers = new HashMap<>();
         for (MessageRecord record : snapshot.messages()) {

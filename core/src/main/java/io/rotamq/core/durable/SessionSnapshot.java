@@ -1,0 +1,214 @@
+package io.rotamq.core.durable;
+
+import io.rotamq.core.durable.Luggage.Item;
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Store.Kind;
+import io.rotamq.core.port.StoreException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A migrating session, as the records that a store would hold for it. Its ids are valid only within
+ * the snapshot; the receiving node assigns its own.
+ *
+ * @param deliveries in order: those in flight, then the queued ones
+ * @param history the messages that the session must not receive again
+ * @param messages those that the deliveries refer to, in order of arrival
+ */
+public record SessionSnapshot(
+        SessionRecord session,
+        List<SubscriptionRecord> subscriptions,
+        List<InboundRecord> inbound,
+        List<MessageRecord> messages,
+        List<DeliveryRecord> deliveries,
+        History history) {
+    /** The session's id within a snapshot. */
+    public static final long SESSION = Luggage.SESSION;
+
+    /** Estimated bytes per record, without a payload. */
+    private static final long RECORD = 64;
+
+    private static final String SEEN = "seen";
+    private static final String HIGH_WATER_MARKS = "horizon";
+
+    /** A separate item: older nodes skip it, but would reject a newer session record. */
+    private static final String USER = "user";
+
+    /** The item that holds the number of other items. */
+    private static final String COUNT = "count";
+
+    /**
+     * The identities of plain messages that may also reach the session by another route.
+     *
+     * @param seen individual messages that the session has received
+     * @param highWaterMarks for each series of identities, the latest that the session's previous
+     *     nodes have seen
+     */
+    public record History(List<Long> seen, List<Long> highWaterMarks) {
+        public static final History NONE = new History(List.of(), List.of());
+    }
+
+    /** Whether it holds only forwarded messages, for a session that the receiver already has. */
+    public boolean isMessagesOnly() {
+        return session.expiry() == 0;
+    }
+
+    /** Estimated size in bytes; never 0. */
+    public long size() {
+        return RECORD * (1 + subscriptions.size() + deliveries.size())
+                + messages.stream()
+                        .mapToLong(each -> RECORD + each.content().publish().payload().length)
+                        .sum();
+    }
+
+    /** Encodes the records for sending. */
+    public List<Item> items() {
+        Batch batch = new Batch();
+        session.withUsername(null).put(batch);
+        subscriptions.forEach(record -> record.put(batch));
+        inbound.forEach(record -> record.put(batch));
+        messages.forEach(record -> record.put(batch));
+        deliveries.forEach(record -> record.put(batch));
+        List<Item> items = new ArrayList<>(batch.entries());
+        batch.forEach(new ItemCollector(items));
+        items.add(numbers(SEEN, history.seen()));
+        items.add(numbers(HIGH_WATER_MARKS, history.highWaterMarks()));
+        String username = session.username();
+        if (username != null) {
+            items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
+        }
+        items.add(new Item(COUNT, new byte[0], bytes(items.size())));
+        return items;
+    }
+
+    private static Item numbers(String kind, List<Long> numbers) {
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES * numbers.size());
+        numbers.forEach(value::putLong);
+        return new Item(kind, new byte[0], value.array());
+    }
+
+    private static void readNumbers(byte[] value, List<Long> numbers) {
+        for (ByteBuffer in = ByteBuffer.wrap(value); in.remaining() >= Long.BYTES; ) {
+            numbers.add(in.getLong());
+        }
+    }
+
+    private static long number(byte[] bytes) {
+        if (bytes.length != Long.BYTES) {
+            throw new StoreException("the item count of a session snapshot is damaged");
+        }
+        return ByteBuffer.wrap(bytes).getLong();
+    }
+
+    private static byte[] bytes(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+
+    private record ItemCollector(List<Item> items) implements Batch.Visitor {
+        @Override
+        public void put(Kind kind, byte[] array, int key, int keyLength, int value, int length) {
+            items.add(
+                    new Item(
+                            kind.label(),
+                            Arrays.copyOfRange(array, key, key + keyLength),
+                            Arrays.copyOfRange(array, value, value + length)));
+        }
+
+        @Override
+        public void delete(Kind kind, byte[] array, int key, int keyLength) {
+            throw new IllegalStateException("a snapshot contains no deletions");
+        }
+
+        @Override
+        public void deleteRange(
+                Kind kind, byte[] array, int from, int fromLength, int to, int toLength) {
+            throw new IllegalStateException("a snapshot contains no deletions");
+        }
+    }
+
+    /**
+     * Decodes another node's items, skipping kinds that this version does not know.
+     *
+     * @throws StoreException if a record is damaged or missing, or there is not exactly one session
+     */
+    public static SessionSnapshot of(List<Item> items) {
+        List<SessionRecord> sessions = new ArrayList<>();
+        SessionSnapshot snapshot =
+                new SessionSnapshot(
+                        NO_SESSION,
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new History(new ArrayList<>(), new ArrayList<>()));
+        Set<String> seen = new HashSet<>();
+        long expected = -1;
+        String username = null;
+        for (Item item : items) {
+            // An item that was resent after a timeout arrives twice.
+            if (!seen.add(item.kind() + new String(item.key(), StandardCharsets.ISO_8859_1))) {
+                continue;
+            }
+            byte[] key = item.key();
+            byte[] value = item.value();
+            switch (item.kind()) {
+                case "session" -> sessions.add(SessionRecord.read(key, value));
+                case "subscription" ->
+                        snapshot.subscriptions.add(SubscriptionRecord.read(key, value));
+                case "inbound" -> snapshot.inbound.add(InboundRecord.read(key, value));
+                case "message" -> snapshot.messages.add(MessageRecord.read(key, value));
+                case "delivery" -> snapshot.deliveries.add(DeliveryRecord.read(key, value));
+                case USER -> username = new String(value, StandardCharsets.UTF_8);
+                case COUNT -> expected = number(value);
+                case SEEN -> readNumbers(value, snapshot.history.seen());
+                case HIGH_WATER_MARKS -> readNumbers(value, snapshot.history.highWaterMarks());
+                default -> {}
+            }
+        }
+        if (expected != seen.size() - 1) {
+            throw new StoreException("a session snapshot is incomplete");
+        }
+        if (sessions.size() != 1) {
+            throw new StoreException(
+                    "a session snapshot has " + sessions.size() + " session records");
+        }
+        snapshot.subscriptions.sort(Comparator.comparingLong(SubscriptionRecord::since));
+        snapshot.messages.sort(Comparator.comparingLong(record -> record.content().arrival()));
+        snapshot.deliveries.sort(Comparator.comparingLong(DeliveryRecord::sequence));
+        return new SessionSnapshot(
+                sessions.getFirst().withUsername(username),
+                snapshot.subscriptions,
+                snapshot.inbound,
+                snapshot.messages,
+                snapshot.deliveries,
+                snapshot.history);
+    }
+
+    /** Like {@link #of}, but returns null instead of throwing. */
+    public static @Nullable SessionSnapshot read(List<Item> items) {
+        try {
+            return of(items);
+        } catch (StoreException e) {
+            return null;
+        }
+    }
+
+    private static final SessionRecord NO_SESSION = new SessionRecord(0, "", 0, 0, null);
+
+    @Override
+    public String toString() {
+        return "the session of "
+                + session.clientId()
+                + " with "
+                + deliveries.size()
+                + " deliveries"
+                + (subscriptions.isEmpty() ? "" : " and " + subscriptions.size() + " filters");
+    }
+}
