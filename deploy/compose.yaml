@@ -1,4 +1,4 @@
-# Three brokers and one etcd on one machine. Create secrets/ first: see docs/deploy.md.
+# Three brokers and one etcd on one machine. Create secrets/ first: see docs/operations/deploy.md.
 name: rotamq
 
 x-broker: &broker
@@ -16,7 +16,7 @@ x-broker: &broker
       - -c
       - >-
         exec 3<>/dev/tcp/127.0.0.1/8080 &&
-        printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 &&
+        printf 'GET /health/caught-up HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 &&
         head -n 1 <&3 | grep -q ' 200 '
     interval: 5s
     start_period: 5m

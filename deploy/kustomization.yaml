@@ -1,4 +1,4 @@
-# kubectl apply -k deploy. Create secrets/ first: see docs/deploy.md.
+# kubectl apply -k deploy. Create secrets/ first: see docs/operations/deploy.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -71,8 +71,10 @@ spec:
             httpGet: {path: /health/live, port: 8080}
             timeoutSeconds: 5
             failureThreshold: 6
+          # A rollout goes on once this pod's replicas have caught up. That needs a majority, not all
+          # pods, and is asked only after a start; from then on the route answers as /health/ready.
           readinessProbe:
-            httpGet: {path: /health/ready, port: 8080}
+            httpGet: {path: /health/caught-up, port: 8080}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:

@@ -42,12 +42,23 @@ groups:
           summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} has new dead letters.
   - name: rotamq-node
     rules:
+      # The jobs that scrape RotaMQ. A job stays one while it has targets, however long they are down.
+      - record: job:rotamq:scraped
+        expr: >-
+          group by (job) (rotamq_sessions or up{job=~"(?i).*rotamq.*"})
+          or (group by (job) (last_over_time(job:rotamq:scraped[1d])) and on (job) up)
       - alert: RotaMQDown
-        expr: up == 0 and on (job, instance) last_over_time(rotamq_sessions[1d])
+        expr: up == 0 and on (job) job:rotamq:scraped
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.instance }} does not answer scrapes.
+      - alert: RotaMQNoTargets
+        expr: group by (job) (last_over_time(job:rotamq:scraped[7d])) unless on (job) up
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Service discovery finds no node for job {{ $labels.job }}.
       - alert: RotaMQStorageNotAccepting
         expr: rotamq_storage_state{state!="accepting"} == 1
         for: 1m
@@ -91,6 +102,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Replicas are missing in {{ $value }} Raft groups.
+      - alert: RotaMQReplicaDamaged
+        expr: rotamq_replication_replicas_set_aside > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} had to rebuild a replica. Check its disk, then empty replication/damaged.
       - alert: RotaMQNoLeader
         expr: max by (job) (rotamq_replication_groups_leaderless) > 0
         for: 1m

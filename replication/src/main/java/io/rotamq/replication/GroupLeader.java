@@ -64,14 +64,13 @@ final class GroupLeader {
      */
     void run(GroupRecord group, boolean writing) {
         Topology topology = local.topology();
-        boolean full =
+        replica.setFollowersNearlyFull(
                 group.voters().stream()
-                        .anyMatch(
-                                peer ->
-                                        !peer.equals(local.id())
-                                                && topology.reports(
-                                                        peer, PeerRecord.Flag.DISK_NEARLY_FULL));
-        replica.setFollowerFreeBytes(full ? 0 : Long.MAX_VALUE);
+                        .filter(peer -> !peer.equals(local.id()))
+                        .filter(peer -> topology.reports(peer, PeerRecord.Flag.DISK_NEARLY_FULL))
+                        .map(PeerRecord::nodeOf)
+                        .sorted()
+                        .toList());
         // Read first: a configuration from before the end of a change would be outdated.
         boolean changing = !change.isDone();
         if (hasLostAppender(changing) || hasStalledChange(changing)) {

@@ -1,15 +1,29 @@
 package io.rotamq.replication;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Replication as one node sees it.
  *
  * @param replicas how many each group should have
  * @param settled whether all groups are fully replicated, and placed and led as planned
+ * @param setAside the groups of which this node keeps a damaged replica, until an operator deletes
+ *     it
  */
 public record ReplicationStatus(
-        int replicas, String address, boolean settled, List<Node> nodes, List<Group> groups) {
+        int replicas,
+        String address,
+        boolean settled,
+        List<Node> nodes,
+        List<Group> groups,
+        List<String> setAside) {
+    /** Without damaged replicas. */
+    public ReplicationStatus(
+            int replicas, String address, boolean settled, List<Node> nodes, List<Group> groups) {
+        this(replicas, address, settled, nodes, groups, List.of());
+    }
+
     /** A removed node is draining until it holds no replica but that of its own store. */
     public enum NodeState {
         UP,
@@ -42,6 +56,16 @@ public record ReplicationStatus(
 
     public List<String> underReplicated() {
         return groups.stream().filter(Group::underReplicated).map(Group::name).toList();
+    }
+
+    /** The groups whose replica on a node is not in sync. */
+    public List<String> behindOn(String node) {
+        Predicate<Member> behind =
+                member -> member.node().equals(node) && member.state() != ReplicaState.IN_SYNC;
+        return groups.stream()
+                .filter(group -> group.replicas().stream().anyMatch(behind))
+                .map(Group::name)
+                .toList();
     }
 
     public List<String> leaderless() {

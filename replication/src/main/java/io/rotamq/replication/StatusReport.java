@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Builds one {@link ReplicationStatus} from the records and the local replicas. */
 final class StatusReport {
@@ -57,7 +58,13 @@ final class StatusReport {
                 address,
                 settled,
                 topology.peers().values().stream().map(this::node).toList(),
-                groups);
+                groups,
+                setAside());
+    }
+
+    private List<String> setAside() {
+        String[] groups = local.files().damaged().toFile().list();
+        return groups == null ? List.of() : Stream.of(groups).sorted().toList();
     }
 
     private boolean isInPlace(GroupRecord group) {

@@ -82,7 +82,15 @@ class MonitoringFilesTest {
                 new Load(LoadSettings.builder().build())
                         .loadFromString(Files.readString(FILES.resolve("alerts.yaml")));
         JsonNode rules = JsonMapper.shared().valueToTree(yaml);
-        assertThat(rules.findValuesAsString("expr")).isNotEmpty().allSatisfy(this::check);
+        JsonNode recorded = rules.findParent("record");
+        assertThat(rules.findValuesAsString("expr"))
+                .isNotEmpty()
+                .map(
+                        query ->
+                                query.replace(
+                                        recorded.get("record").asString(),
+                                        recorded.get("expr").asString()))
+                .allSatisfy(this::check);
     }
 
     @Test

@@ -104,7 +104,15 @@ public final class Admin implements AutoCloseable {
     public record Ready(int status, String text) {}
 
     public Ready ready() {
-        HttpResponse<String> answer = send("GET", "/health/ready", BodyPublishers.noBody());
+        return probe("/health/ready");
+    }
+
+    public Ready caughtUp() {
+        return probe("/health/caught-up");
+    }
+
+    private Ready probe(String path) {
+        HttpResponse<String> answer = send("GET", path, BodyPublishers.noBody());
         return new Ready(answer.statusCode(), answer.body().strip());
     }
 

@@ -164,6 +164,16 @@ public final class GroupWriter implements AutoCloseable {
         }
 
         @Override
+        public String nodesNearlyFull() {
+            return replica.nodesNearlyFull();
+        }
+
+        @Override
+        public void readFailed() {
+            replica.scrub().request();
+        }
+
+        @Override
         public void closing() {
             // A replica ends its writers before it closes their stores.
             if (!(outage.get() instanceof Store.State.Failed)) {

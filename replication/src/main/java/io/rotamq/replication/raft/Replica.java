@@ -51,7 +51,7 @@ public final class Replica {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final Scrub scrub;
-    private volatile long followerFreeBytes = Long.MAX_VALUE;
+    private volatile List<String> followersNearlyFull = List.of();
 
     Replica(RaftServer.Division division) {
         this.division = division;
@@ -330,14 +330,24 @@ public final class Replica {
         }
     }
 
-    /** Makes the writer respect the fullest disk among the other replicas. */
-    public void setFollowerFreeBytes(long bytes) {
-        followerFreeBytes = bytes;
+    /** Makes the writer respect the disks of these nodes. */
+    public void setFollowersNearlyFull(List<String> nodes) {
+        followersNearlyFull = nodes;
     }
 
     long freeBytes() {
-        return Math.min(
-                followerFreeBytes, machine().settings().directory().toFile().getUsableSpace());
+        return followersNearlyFull.isEmpty() ? localFreeBytes() : 0;
+    }
+
+    /** The nodes that are the only reason why the writer lacks space. */
+    String nodesNearlyFull() {
+        return followersNearlyFull.isEmpty() || localFreeBytes() < machine().settings().reserve()
+                ? ""
+                : String.join(", ", followersNearlyFull);
+    }
+
+    private long localFreeBytes() {
+        return machine().settings().directory().toFile().getUsableSpace();
     }
 
     /** Copies what this replica has applied, as a store. */

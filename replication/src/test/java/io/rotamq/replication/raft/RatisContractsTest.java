@@ -11,6 +11,7 @@ import io.rotamq.core.port.StoreContract;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -32,7 +33,7 @@ class RatisContractsTest {
     private RocksDbStore reopen() {
         boolean first = writer == null;
         peer = group.peers.get((first ? opened : ++opened) % 3);
-        group.replica(peer).setFollowerFreeBytes(Long.MAX_VALUE);
+        group.replica(peer).setFollowersNearlyFull(List.of());
         writer = group.writer(peer);
         if (first) {
             Batch clear = new Batch();
@@ -67,7 +68,7 @@ class RatisContractsTest {
 
         @Override
         protected void setFreeBytes(Store store, long bytes) {
-            group.replica(peer).setFollowerFreeBytes(bytes);
+            group.replica(peer).setFollowersNearlyFull(bytes < RESERVE ? List.of("n1") : List.of());
             await().until(
                             () ->
                                     bytes >= RESERVE

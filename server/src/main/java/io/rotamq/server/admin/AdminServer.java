@@ -194,7 +194,7 @@ public final class AdminServer {
         }
         switch (request.prologue().uriPath().path()) {
             case "/health/live" -> response.send("live\n");
-            case "/health/ready" ->
+            case "/health/ready", "/health/caught-up" ->
                     response.status(Status.SERVICE_UNAVAILABLE_503).send("starting\n");
             default ->
                     Router.refuse(

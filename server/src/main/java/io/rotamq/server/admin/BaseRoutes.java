@@ -27,8 +27,9 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         RulesHandler rules = new RulesHandler(services.sharing());
         List<Route> routes = new ArrayList<>();
         routes.add(open("/health/live", live).requiring(null));
-        routes.add(
-                open("/health/ready", ReadyHandler.of(phase, sources, services)).requiring(null));
+        ReadyHandler ready = ReadyHandler.of(phase, sources, services);
+        routes.add(open("/health/ready", ready).requiring(null));
+        routes.add(open("/health/caught-up", new CaughtUpHandler(ready)).requiring(null));
         routes.add(open("/metrics", new MetricsHandler(sources)));
         routes.add(open("/cluster", new ClusterHandler(services.membership())));
         routes.add(

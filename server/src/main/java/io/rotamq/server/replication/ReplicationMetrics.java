@@ -36,6 +36,10 @@ public record ReplicationMetrics(String node, ReplicationStatus status) implemen
                 "rotamq_replication_replicas_rebuilding",
                 "Replicas that are being copied to a node",
                 (double) rebuilding);
+        sink.gauge(
+                "rotamq_replication_replicas_set_aside",
+                "Damaged replicas that this node keeps in replication/damaged",
+                status.setAside().size());
         for (ReplicationStatus.Group group : led) {
             // A wiped node is listed twice until its old replica is replaced.
             Map<String, Long> lag = new TreeMap<>();

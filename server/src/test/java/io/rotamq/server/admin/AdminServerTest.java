@@ -3,6 +3,9 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.replication.ReplicationStatus;
+import io.rotamq.replication.ReplicationStatus.Member;
+import io.rotamq.replication.ReplicationStatus.ReplicaState;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.status.Durability;
@@ -18,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +39,21 @@ class AdminServerTest {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
     private final List<MetricsSource> sources = new ArrayList<>();
     private volatile Phase phase = Phase.STARTING;
+    private volatile List<Member> replicas = List.of();
     private AdminServer server;
+
+    private final class Replicated implements Membership {
+        @Override
+        public Optional<Status> status() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<ReplicationStatus> replicationStatus() {
+            var slot = new ReplicationStatus.Group("slot-0", "other", 1, true, replicas);
+            return Optional.of(new ReplicationStatus(3, "", false, List.of(), List.of(slot)));
+        }
+    }
 
     @BeforeEach
     void start() throws IOException {
@@ -46,7 +64,7 @@ class AdminServerTest {
                         List.of(sink -> sources.forEach(each -> each.collect(sink))),
                         new NoGroups(),
                         Durability.NONE,
-                        Membership.STANDALONE,
+                        new Replicated(),
                         new NoPublisher());
     }
 
@@ -64,6 +82,27 @@ class AdminServerTest {
         assertThat(get("/health/ready").statusCode()).isEqualTo(status);
         assertThat(get("/health/ready").body()).isEqualTo(text + "\n");
         assertThat(get("/health/live").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void hasCaughtUpOnceItsOwnReplicasWereInSync() throws Exception {
+        Member lagging = new Member("local", ReplicaState.LAGGING, 500);
+        assertThat(get("/health/caught-up").body()).isEqualTo("starting\n");
+        phase = Phase.READY;
+        replicas = List.of(lagging);
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(503);
+        assertThat(get("/health/caught-up").body()).isEqualTo("catching up: slot-0\n");
+        assertThat(get("/health/ready").statusCode()).isEqualTo(200);
+
+        replicas =
+                List.of(
+                        new Member("local", ReplicaState.IN_SYNC, 0),
+                        new Member("third", ReplicaState.DOWN, -1));
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(200);
+        replicas = List.of(lagging);
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(200);
+        phase = Phase.STOPPING;
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(503);
     }
 
     @Test

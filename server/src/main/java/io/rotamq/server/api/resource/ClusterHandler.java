@@ -70,6 +70,7 @@ public record ClusterHandler(Membership membership) implements Handler {
         view.put("settled", status.settled());
         view.put("under-replicated", status.underReplicated().size());
         view.put("leaderless", status.leaderless().size());
+        view.put("set-aside", status.setAside());
         view.put("nodes", status.nodes().stream().map(ClusterHandler::node).toList());
         view.put("groups", status.groups().stream().map(ClusterHandler::group).toList());
         return view;

@@ -1,0 +1,45 @@
+package io.rotamq.server.admin;
+
+import io.helidon.http.Status;
+import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.Phase;
+import java.util.List;
+
+/**
+ * The probe for rolling restarts: 503 until this node's replicas have been in sync once, then as
+ * {@link ReadyHandler}. It ignores other nodes' replicas and later elections, so that the loss of
+ * one node does not take the others out of service. Thread-safe.
+ */
+final class CaughtUpHandler implements Handler {
+    private final ReadyHandler ready;
+    private volatile boolean caughtUp;
+
+    CaughtUpHandler(ReadyHandler ready) {
+        this.ready = ready;
+    }
+
+    @Override
+    public void handle(ServerRequest request, ServerResponse response) {
+        if (!caughtUp && ready.phase().get() == Phase.READY) {
+            List<String> behind = behind(ready.membership());
+            if (!behind.isEmpty()) {
+                response.status(Status.SERVICE_UNAVAILABLE_503)
+                        .send("catching up: " + String.join(", ", behind) + "\n");
+                return;
+            }
+            caughtUp = true;
+        }
+        ready.handle(request, response);
+    }
+
+    private static List<String> behind(Membership membership) {
+        return membership
+                .replicationStatus()
+                .filter(status -> status.replicas() > 1)
+                .map(status -> status.behindOn(membership.node()))
+                .orElse(List.of());
+    }
+}

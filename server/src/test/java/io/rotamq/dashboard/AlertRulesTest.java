@@ -1,0 +1,23 @@
+package io.rotamq.dashboard;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The shipped alert rules, evaluated by Prometheus' own tool. */
+class AlertRulesTest {
+    private static final String CASES = "src/test/resources/monitoring/alerts-test.yaml";
+
+    @Test
+    @Timeout(120)
+    void alertsFireForNodesThatAreDownAtAnyAddressAndForAnyTime() throws Exception {
+        Process promtool =
+                new ProcessBuilder("promtool", "test", "rules", CASES)
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+        assertThat(promtool.waitFor()).as(output).isZero();
+    }
+}

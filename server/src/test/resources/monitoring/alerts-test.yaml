@@ -1,0 +1,64 @@
+# For `promtool test rules`; AlertRulesTest runs it.
+rule_files: [../../../../../deploy/monitoring/alerts.yaml]
+evaluation_interval: 2m
+tests:
+  - name: a pod that fails at a new address is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mqtt", instance="old"}', values: 1x10 stale}
+      - {series: 'rotamq_sessions{job="mqtt", instance="old"}', values: 5x10 stale}
+      - {series: 'up{job="mqtt", instance="new"}', values: _x12 0x20}
+      - {series: 'up{job="database", instance="other"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RotaMQDown}
+      - eval_time: 20m
+        alertname: RotaMQDown
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: new, severity: critical}
+            exp_annotations: {summary: Node new does not answer scrapes.}
+  - name: the only node is still down after two days, until it answers
+    interval: 4m
+    input_series:
+      - {series: 'up{job="mqtt", instance="a"}', values: 1x2 0x730 1x5}
+      - {series: 'rotamq_sessions{job="mqtt", instance="a"}', values: 5x2 stale}
+    alert_rule_test:
+      - eval_time: 48h
+        alertname: RotaMQDown
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: a, severity: critical}
+            exp_annotations: {summary: Node a does not answer scrapes.}
+      - {eval_time: 49h4m, alertname: RotaMQDown}
+  - name: a node that has never answered is recognised by its job
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rotamq-nodes", instance="a"}', values: 0x10}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RotaMQDown
+        exp_alerts:
+          - exp_labels: {job: rotamq-nodes, instance: a, severity: critical}
+            exp_annotations: {summary: Node a does not answer scrapes.}
+  - name: all pods vanish from service discovery
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mqtt", instance="a"}', values: 1x10 stale}
+      - {series: 'rotamq_sessions{job="mqtt", instance="a"}', values: 5x10 stale}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RotaMQNoTargets}
+      - eval_time: 20m
+        alertname: RotaMQNoTargets
+        exp_alerts:
+          - exp_labels: {job: mqtt, severity: critical}
+            exp_annotations: {summary: Service discovery finds no node for job mqtt.}
+  - name: a replica was set aside
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_replication_replicas_set_aside{job="mqtt", instance="a"}', values: 0x4 1x4}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RotaMQReplicaDamaged}
+      - eval_time: 8m
+        alertname: RotaMQReplicaDamaged
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: a, severity: warning}
+            exp_annotations:
+              summary: Node a had to rebuild a replica. Check its disk, then empty replication/damaged.
