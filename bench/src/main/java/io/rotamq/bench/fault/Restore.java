@@ -17,10 +17,10 @@ import tools.jackson.databind.json.JsonMapper;
  * @param emptyEtcd whether etcd loses its data; otherwise the nodes get a new prefix
  */
 record Restore(Testbed testbed, boolean emptyEtcd) {
-    void fromDirectory(Node survivor) throws IOException {
+    void fromDirectory(Node survivor, Runnable stopSurvivor) throws IOException {
         testbed.awaitReplicated();
         testbed.kill(testbed.nodes().stream().filter(node -> !node.equals(survivor)).toList());
-        survivor.process().stop();
+        stopSurvivor.run();
         restore(Map.of(survivor, Files.move(survivor.data(), sourceOf(survivor))));
     }
 

@@ -174,7 +174,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         clients.disconnectAll();
         clients.note("RESTORE with " + (restore.emptyEtcd() ? "an empty etcd" : "a new prefix"));
         if (fault == Fault.RESTORE_DIRECTORY) {
-            restore.fromDirectory(source);
+            restore.fromDirectory(
+                    source, () -> stopOrKill(testbed, List.of(source), clients, random));
         } else {
             restore.fromBackups(random.nextInt(3) == 0 ? testbed.nodes() : List.of(source));
         }
