@@ -87,7 +87,7 @@ public class GroupBenchmark {
         for (int i = 0; i < members; i++) {
             Worker worker = new Worker("worker-" + i);
             worker.window.open(100);
-            group.join(new Member(group, worker, Grant.of(1, false, false, 0, i)));
+            group.members().join(new Member(group, worker, Grant.of(1, false, false, 0, i)));
         }
         MemoryBudget memory = new MemoryBudget(Long.MAX_VALUE);
         GivesBack port = new GivesBack();

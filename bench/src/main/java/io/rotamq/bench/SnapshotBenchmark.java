@@ -48,7 +48,9 @@ public class SnapshotBenchmark {
             groups[i] = new Group("g", filter, 0, GroupSettings.DEFAULTS);
             for (int j = 0; j < members; j++) {
                 Worker worker = new Worker("worker-" + i + "-" + j);
-                groups[i].join(new Member(groups[i], worker, Grant.of(1, false, false, 0, i)));
+                groups[i]
+                        .members()
+                        .join(new Member(groups[i], worker, Grant.of(1, false, false, 0, i)));
             }
         }
     }
