@@ -58,7 +58,7 @@ public record EtcdSettings(
 
     public EtcdSettings {
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("no endpoint of etcd");
+            throw new IllegalArgumentException("no etcd endpoint");
         }
         endpoints = List.copyOf(endpoints);
         endpoints.forEach(each -> parse(each, false));
@@ -83,12 +83,12 @@ public record EtcdSettings(
         try {
             uri = URI.create(text.contains("://") ? text : "any://" + text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("no endpoint of etcd: " + text, e);
+            throw new IllegalArgumentException("invalid etcd endpoint: " + text, e);
         }
         String host = uri.getHost();
         boolean plain = uri.getPath().isEmpty() || uri.getPath().equals("/");
         if (host == null || !plain || uri.getUserInfo() != null || !isKnown(uri.getScheme())) {
-            throw new IllegalArgumentException("no endpoint of etcd: " + text);
+            throw new IllegalArgumentException("invalid etcd endpoint: " + text);
         }
         int port = uri.getPort() < 0 ? PORT : uri.getPort();
         return new Endpoint(host, port, encrypted || uri.getScheme().equals("https"));

@@ -97,7 +97,7 @@ public final class GrpcLink implements Link, AutoCloseable {
                 .execute(
                         () -> {
                             if (before != null) {
-                                before.close("another process takes its place");
+                                before.close("a newer process replaces it");
                             }
                             peer.start();
                             acceptWaiting(peer);
@@ -128,7 +128,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     public synchronized void disconnect(String node) {
         PeerConnection peer = peers.remove(node);
         if (peer != null) {
-            transport.loop(node).execute(() -> peer.close("it is no peer any more"));
+            transport.loop(node).execute(() -> peer.close("it has left the cluster"));
         }
     }
 
@@ -223,13 +223,13 @@ public final class GrpcLink implements Link, AutoCloseable {
                 return;
             }
             if (waiting.size() >= WAITING_LIMIT) {
-                stream.refuse("too many wait to be accepted");
+                stream.refuse("too many streams are waiting to be accepted");
                 return;
             }
             Waiting pending = new Waiting(stream, hello.incarnation());
             Waiting before = waiting.put(node, pending);
             if (before != null) {
-                before.stream.refuse("another stream takes its place");
+                before.stream.refuse("a newer stream replaces it");
             }
             // Shorter than the other side's handshake time-out, so that it learns the reason.
             long millis = settings.timing().patience().toMillis() * 4 / 5;
@@ -244,7 +244,7 @@ public final class GrpcLink implements Link, AutoCloseable {
                 pending.stream.refuse(
                         peer == null
                                 ? "it is not known to be a node of this cluster"
-                                : "process %d of it is not the one that is known"
+                                : "process %d is not its registered process"
                                         .formatted(pending.incarnation));
             }
         }

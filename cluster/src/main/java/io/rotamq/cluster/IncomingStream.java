@@ -76,7 +76,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         } else if (now - lastReceived > silenceNanos) {
             // This process or the network was paused, and the peer has already reported the stream
             // as down. Frames that were buffered meanwhile must not be delivered.
-            onLoop(() -> end("it was interrupted"));
+            onLoop(() -> end("the stream was paused for longer than the silence limit"));
         } else {
             lastReceived = now;
             decode(owner, message);
@@ -98,7 +98,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
 
     private void readHello(byte[] message) {
         if (hello != null) {
-            onLoop(() -> refuse("it speaks before it is asked"));
+            onLoop(() -> refuse("it sent frames before its handshake was answered"));
             return;
         }
         try {
@@ -136,7 +136,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
             }
         } catch (BadFrameException e) {
             owner.counters.bad.increment();
-            onLoop(() -> end("it cannot be understood: " + e.reason()));
+            onLoop(() -> end("it sent a malformed frame: " + e.reason()));
             return;
         }
         long answered = echo;
@@ -209,7 +209,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
 
     @Override
     public void onCancel() {
-        onLoop(() -> end("it is gone"));
+        onLoop(() -> end("it cancelled the stream"));
     }
 
     /** Ends the stream; none of its frames is delivered afterwards. */
@@ -232,7 +232,7 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
         ended = true;
         Hello known = hello;
-        acceptor.refused(known == null ? "a stranger" : "node " + known.node(), reason);
+        acceptor.refused(known == null ? "an unknown client" : "node " + known.node(), reason);
         close(reason);
     }
 

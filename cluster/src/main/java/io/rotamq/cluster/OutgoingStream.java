@@ -191,7 +191,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
             }
             call.request(1);
         } catch (BadFrameException e) {
-            end("it cannot be understood: " + e.reason());
+            end("it sent a malformed frame: " + e.reason());
         }
     }
 
@@ -224,7 +224,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     void tick(long now, LinkTiming timing) {
         if (!established) {
             if (now - startedAt > timing.patience().toNanos()) {
-                end("it did not greet");
+                end("it did not answer the handshake");
             }
         } else if (now - lastReceived > timing.silence().toNanos()) {
             end("it is silent");

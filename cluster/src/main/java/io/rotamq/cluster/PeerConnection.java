@@ -245,7 +245,7 @@ final class PeerConnection {
         }
         IncomingStream before = incoming;
         if (before != null) {
-            before.end("another stream takes its place");
+            before.end("a newer stream replaces it");
         }
         incoming = stream;
         stream.accept(this, hello);
@@ -269,7 +269,7 @@ final class PeerConnection {
         try {
             event.run();
         } catch (RuntimeException e) {
-            LOG.error("link to {}: what it sent, or its state, could not be handled", node, e);
+            LOG.error("link to {}: the listener failed", node, e);
         }
     }
 

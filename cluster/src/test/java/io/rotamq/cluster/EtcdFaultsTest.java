@@ -145,7 +145,7 @@ class EtcdFaultsTest {
             gate.watchSays = response -> WatchResponse.newBuilder(response).clearEvents().build();
             node.put("a", "1", false);
             within(Duration.ofSeconds(30), () -> !node.replica.outdated().isEmpty());
-            assertThat(node.replica.outdated().getFirst()).contains("does not tell");
+            assertThat(node.replica.outdated().getFirst()).contains("did not report");
             gate.watchSays = response -> response;
             until(() -> node.replica.values().equals(Map.of("a", "1")));
         }

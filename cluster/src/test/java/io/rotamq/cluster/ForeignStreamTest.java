@@ -120,7 +120,7 @@ class ForeignStreamTest {
         FrameEncoder.write(Frames.numbered("before"), out);
         out.begin(FrameType.OVER).finish();
         RawStream stream = new RawStream().greet().send(out.take());
-        assertThat(stream.end().getDescription()).contains("cannot be understood");
+        assertThat(stream.end().getDescription()).contains("malformed frame");
         assertThat(ear.frames()).isEmpty();
         await().until(() -> !nodes.status("b", "a").receiving());
         assertThat(nodes.status("b", "a").events().bad()).isEqualTo(1);
@@ -163,7 +163,7 @@ class ForeignStreamTest {
         first.send(frame(Frames.numbered("1")));
         await().until(() -> ear.hasText("1"));
         RawStream second = new RawStream().greet();
-        assertThat(first.end().getDescription()).contains("another stream");
+        assertThat(first.end().getDescription()).contains("a newer stream");
         second.send(frame(Frames.numbered("2")));
         await().until(() -> ear.hasText("2"));
         assertThat(nodes.status("b", "a").receiving()).isTrue();

@@ -205,7 +205,7 @@ class GrpcLinkTest {
         assertThat(atA.news()).isEmpty();
         assertThat(b.refused()).isPositive();
         b.connect("a", 1, nodes.address("b", "a"));
-        eventually(() -> failure("b", "a").contains("not the one that is known"));
+        eventually(() -> failure("b", "a").contains("not its registered process"));
         assertThat(atB.news()).isEmpty();
     }
 

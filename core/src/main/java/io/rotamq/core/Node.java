@@ -129,7 +129,7 @@ public final class Node {
         List<Recovery.Target> targets = Arrays.stream(shards).map(Shard::recoveryTarget).toList();
         new Recovery(
                         store,
-                        shared.numbers(),
+                        shared.ids(),
                         shared.routes(),
                         shared.retained(),
                         backlogRecovery,
@@ -145,7 +145,7 @@ public final class Node {
     }
 
     /** The generator of a shard's message ids; null on a standalone node. */
-    @Nullable MessageIds identities(int shard) {
+    @Nullable MessageIds messageIds(int shard) {
         return cluster == null
                 ? null
                 : MessageIds.of(cluster.ports().node(), cluster.ports().incarnation(), shard);

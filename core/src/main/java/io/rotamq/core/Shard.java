@@ -11,6 +11,7 @@ import io.rotamq.core.explain.Explainer;
 import io.rotamq.core.lifecycle.SessionAuthorization;
 import io.rotamq.core.lifecycle.SessionFactory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.lifecycle.WillScheduler;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.ShardStorage;
@@ -105,7 +106,7 @@ public final class Shard {
         this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, shared.memory(), seed + index);
         this.groups = new GroupOwner(port, dispatcher, meter, shared.memory());
-        this.sequence = new MessageSequence(index, node.identities(index));
+        this.sequence = new MessageSequence(index, node.messageIds(index));
         this.retained =
                 new RetainedWriter(
                         loop, shared.retained(), cluster == null ? null : cluster.retained());
@@ -128,7 +129,7 @@ public final class Shard {
                 ? null
                 : new MessageStore(
                         new Journal(store, new JournalHost(), meter.latencies()),
-                        shared.numbers(),
+                        shared.ids(),
                         clock,
                         publishPort::committed);
     }

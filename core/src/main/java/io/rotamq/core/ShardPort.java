@@ -9,6 +9,7 @@ import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the budget for messages
  * @param sessionMemory the budget for sessions, excluding their messages
  * @param directory which shard owns which session
- * @param numbers allocates the ids of stored records
+ * @param ids allocates the ids of stored records
  * @param durableShards bit set of the shards that have durable sessions
  */
 record SharedState(
@@ -28,7 +28,7 @@ record SharedState(
         MemoryBudget memory,
         MemoryBudget sessionMemory,
         SessionDirectory directory,
-        IdGenerator numbers,
+        IdGenerator ids,
         AtomicLong durableShards) {
 
     /**

@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.GroupOwner;

@@ -305,7 +305,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
 
         @Override
         public void leaseLost() {
-            LOG.warn("The etcd lease has expired: other nodes took this one for lost");
+            LOG.warn("The etcd lease has expired: other nodes consider this node lost");
             lease = 0;
             counters.leasesLost.incrementAndGet();
             invoke(watcher()::leaseLost);

@@ -82,7 +82,7 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
             return;
         }
         if (unanswered && now - sent > timeout) {
-            session.end("the lease is not kept alive");
+            session.end("the lease's keep-alive was not answered");
         } else if (!unanswered && now - sent >= interval) {
             send(now);
         }

@@ -64,7 +64,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private final long startedAt = System.nanoTime();
     private long fenceRevision;
     private boolean heartbeatPending;
-    private long beaten;
+    private long lastHeartbeat;
     private boolean ended;
 
     /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
@@ -172,7 +172,7 @@ final class EtcdSession implements EtcdWrites.Sender {
             if (now - startedAt > 2 * settings.callTimeout().toNanos()) {
                 end("no answer");
             }
-        } else if (!heartbeatPending && now - beaten >= HEARTBEAT) {
+        } else if (!heartbeatPending && now - lastHeartbeat >= HEARTBEAT) {
             sendHeartbeat(now);
         } else if (probeWanted && now - nextProbe >= 0) {
             probe();
@@ -209,11 +209,11 @@ final class EtcdSession implements EtcdWrites.Sender {
     /** Reads the fence key, which needs a quorum and shows that the lease is still valid. */
     private void sendHeartbeat(long now) {
         heartbeatPending = true;
-        beaten = now;
-        call(get(fence, failoverTimeout), this::beaten);
+        lastHeartbeat = now;
+        call(get(fence, failoverTimeout), this::heartbeatAnswered);
     }
 
-    private void beaten(RangeResponse response) {
+    private void heartbeatAnswered(RangeResponse response) {
         heartbeatPending = false;
         listener.responded();
         if (response.getKvsCount() == 0 || response.getKvs(0).getModRevision() != fenceRevision) {
@@ -223,7 +223,7 @@ final class EtcdSession implements EtcdWrites.Sender {
 
     @Override
     public void fenced() {
-        end("the fence is gone or another");
+        end("the fence key was deleted or overwritten");
     }
 
     @Override

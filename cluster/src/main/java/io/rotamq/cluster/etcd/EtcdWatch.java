@@ -146,7 +146,7 @@ final class EtcdWatch implements StreamObserver<WatchResponse> {
         if (now - lastResponse > RESPONSE_TIMEOUT) {
             session.end("watch: silent");
         } else if (created && awaitedRevision != 0 && now - awaitedSince > EVENT_TIMEOUT) {
-            session.end("watch: does not tell of revision " + awaitedRevision);
+            session.end("watch: did not report revision " + awaitedRevision);
         } else if (created && now - lastProgressRequest > PROGRESS_INTERVAL) {
             lastProgressRequest = now;
             stream.onNext(

@@ -28,7 +28,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Certificates and keys from PEM files. What is wrong with a file is told to the operator. */
+/** Reads certificates and keys from PEM files. Exceptions name the file and its problem. */
 public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END ");
@@ -175,13 +175,13 @@ public final class PemFiles {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(spec);
             } catch (GeneralSecurityException notThisOne) {
-                // The format does not say in the open which kind it is: the next one may fit.
+                // The key's algorithm is not known in advance, so try the next one.
             }
         }
         throw new IOException(file + ": neither an RSA, an EC nor an EdDSA key, or damaged");
     }
 
-    /** Files can be caught half replaced. */
+    /** Detects a rotation in which only one of the two files has been replaced yet. */
     private static boolean isPair(PrivateKey key, PublicKey certified) {
         String algorithm =
                 switch (key.getAlgorithm()) {

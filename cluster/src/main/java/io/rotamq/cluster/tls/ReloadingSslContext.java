@@ -31,7 +31,7 @@ public final class ReloadingSslContext extends SslContext {
     private final @Nullable Path key;
     private volatile SslContext current;
 
-    /** Of the content that was tried last; guarded by this. */
+    /** The fingerprint of the files that were tried last; guarded by this. */
     private byte[] fingerprint;
 
     private ReloadingSslContext(

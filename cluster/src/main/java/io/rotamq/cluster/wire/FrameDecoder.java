@@ -146,7 +146,7 @@ public final class FrameDecoder {
         int flags = in.u8();
         int qos = flags & FrameEncoder.QOS;
         if (qos > 2 || flags >= FrameEncoder.PROPERTIES << 1) {
-            throw new BadFrameException("flags of a message: " + flags);
+            throw new BadFrameException("invalid message flags: " + flags);
         }
         TopicName topic = in.topic();
         String publisher = in.text();

@@ -34,7 +34,7 @@ public final class FrameSize {
                     case Frame.Leaving leaving -> 0;
                     case Frame.Take take -> take.clientId().length();
                     case Frame.Reminder(var take) -> take.clientId().length();
-                    case Frame.Unclaimed question -> question.clientId().length();
+                    case Frame.Unclaimed unclaimed -> unclaimed.clientId().length();
                     case Frame.Session session -> ofItems(session.items());
                     case Frame.Handover handover -> ofItems(handover.items());
                     case Frame.Moved _, Frame.Flush _, Frame.Flushed _ -> 0;

@@ -61,7 +61,7 @@ public record Hello(
      */
     public @Nullable String mismatch(Hello other, String from, long process) {
         if (!cluster.equals(other.cluster)) {
-            return "it is of cluster %s, not of %s".formatted(other.cluster, cluster);
+            return "it belongs to cluster %s, not %s".formatted(other.cluster, cluster);
         }
         if (other.oldest > newest || other.newest < oldest) {
             return "it speaks versions %d to %d of the link, this node %d to %d"

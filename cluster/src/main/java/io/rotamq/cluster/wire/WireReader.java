@@ -72,7 +72,7 @@ public final class WireReader {
     boolean flag() throws BadFrameException {
         int value = u8();
         if (value > 1) {
-            throw new BadFrameException("neither true nor false: " + value);
+            throw new BadFrameException("invalid boolean: " + value);
         }
         return value == 1;
     }
@@ -93,7 +93,7 @@ public final class WireReader {
                 return value;
             }
         }
-        throw new BadFrameException("a number has no end");
+        throw new BadFrameException("unterminated varint");
     }
 
     int varint32() throws BadFrameException {

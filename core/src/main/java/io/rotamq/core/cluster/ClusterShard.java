@@ -259,8 +259,8 @@ public final class ClusterShard {
         cluster.retained().arrived(peer.name(), frame, receiver.receiveRetained(frame));
     }
 
-    void answered(Peer peer, Frame.Answer answer, long order) {
-        if (!deliveries.answered(peer, answer, order)) {
+    void answered(Peer peer, Frame.Answer answer, long sequence) {
+        if (!deliveries.answered(peer, answer, sequence)) {
             plainForwarder.answered(peer, answer);
         }
     }

@@ -67,9 +67,9 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     }
 
     void begin() {
-        String obstacle = owners.writeBlocker();
-        if (obstacle != null) {
-            failed(obstacle);
+        String blocker = owners.writeBlocker();
+        if (blocker != null) {
+            failed(blocker);
         } else if (!owners.hasSnapshot()) {
             // Before the snapshot, the client's publishes would miss the subscribers of other
             // nodes.
@@ -90,13 +90,13 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
             loop.schedule(POLL, () -> await(known));
             return;
         }
-        OwnerRecord bid = requester.proposal(present);
-        if (bid == null || tries-- == 0) {
-            requester.failed("other nodes want the session of this client");
+        OwnerRecord proposed = requester.proposal(present);
+        if (proposed == null || tries-- == 0) {
+            requester.failed("other nodes are competing for this client's session");
             return;
         }
         before = present;
-        written = present == null ? bid : bid.after(present, epoch);
+        written = present == null ? proposed : proposed.after(present, epoch);
         owners.change(clientId, written, epoch, this);
     }
 
@@ -112,7 +112,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     @Override
     public void conflicted(@Nullable OwnerRecord present, long epoch) {
-        loop.execute(() -> judge(present, epoch));
+        loop.execute(() -> evaluate(present, epoch));
     }
 
     @Override
@@ -127,10 +127,10 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
                 watched == null
                         ? read != null
                         : watched.epoch() > (read == null ? 0 : read.epoch());
-        String obstacle = requester.blocker(read);
-        if (obstacle != null && loop.now() >= deadline) {
-            requester.failed(obstacle);
-        } else if (obstacle == null || outdated) {
+        String blocker = requester.blocker(read);
+        if (blocker != null && loop.now() >= deadline) {
+            requester.failed(blocker);
+        } else if (blocker == null || outdated) {
             owners.read(clientId, this);
         } else {
             loop.schedule(POLL, () -> await(read));
@@ -143,7 +143,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
                 before);
     }
 
-    private void judge(@Nullable OwnerRecord present, long epoch) {
+    private void evaluate(@Nullable OwnerRecord present, long epoch) {
         long serial = Objects.requireNonNull(written).serial();
         long own = present == null ? 0 : present.lastWriteOf(serial, epoch);
         if (own != 0) {

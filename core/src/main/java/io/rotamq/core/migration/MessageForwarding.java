@@ -29,7 +29,7 @@ final class MessageForwarding {
     private final SessionLifecycle sessions;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
-    private final ClusterShard crossing;
+    private final ClusterShard clusterShard;
     private int movedSessions;
     private int inFlight;
 
@@ -39,13 +39,13 @@ final class MessageForwarding {
             SessionLifecycle sessions,
             SessionSnapshots snapshots,
             ReliableSender sender,
-            ClusterShard crossing) {
+            ClusterShard clusterShard) {
         this.router = router;
         this.loop = loop;
         this.sessions = sessions;
         this.snapshots = snapshots;
         this.sender = sender;
-        this.crossing = crossing;
+        this.clusterShard = clusterShard;
     }
 
     boolean isIdle() {
@@ -72,7 +72,7 @@ final class MessageForwarding {
                     () -> stopAfter(entry, owner, router.cluster.isOutdated() ? revision : 0));
             return;
         }
-        crossing.flush(
+        clusterShard.flush(
                 revision,
                 () -> {
                     forward(entry, owner, false);

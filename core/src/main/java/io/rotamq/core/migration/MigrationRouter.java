@@ -38,7 +38,7 @@ public final class MigrationRouter {
             EventLoop loop,
             SessionLifecycle sessions,
             SessionSnapshots snapshots,
-            ClusterShard crossing) {}
+            ClusterShard clusterShard) {}
 
     /** Before the shards run. */
     public MigrationRouter(

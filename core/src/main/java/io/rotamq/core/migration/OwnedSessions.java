@@ -124,7 +124,7 @@ final class OwnedSessions implements ClusterSessions {
         if (client != null) {
             client.disconnect(
                     ReasonCode.SERVER_BUSY,
-                    "this node was taken for lost and the will was published: connect again");
+                    "this node was presumed lost and the will was published: connect again");
         }
         if (entry.takePendingWill() != null) {
             session.memory().replaceWill(null);

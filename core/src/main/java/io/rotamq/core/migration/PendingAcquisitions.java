@@ -169,15 +169,15 @@ final class PendingAcquisitions {
             if (present == null) {
                 return wanted;
             }
-            OwnerRecord bid =
+            OwnerRecord proposed =
                     switch (mode) {
                         case ALL, CLEAN -> wanted;
                         case NOTHING -> wanted.with(wanted.expiry(), present.will());
                         case OFFLINE -> wanted.with(present.expiry(), present.will());
                     };
             return mode != FetchMode.NOTHING && isReplicated(present)
-                    ? bid.withSource(present.holder())
-                    : bid;
+                    ? proposed.withSource(present.holder())
+                    : proposed;
         }
 
         @Override

@@ -157,20 +157,20 @@ final class ReliableSender {
 
     private static List<Frame> frames(SessionSnapshot snapshot, Framing framing) {
         List<Frame> frames = new ArrayList<>();
-        List<Luggage.Item> piece = new ArrayList<>();
+        List<Luggage.Item> chunk = new ArrayList<>();
         int size = 0;
         List<Luggage.Item> items = snapshot.items();
         int left = items.size();
         for (Luggage.Item item : items) {
             if (size >= (--left > 0 ? CHUNK_BYTES : LAST_CHUNK_BYTES)) {
-                frames.add(framing.wrap(piece, false));
-                piece = new ArrayList<>();
+                frames.add(framing.wrap(chunk, false));
+                chunk = new ArrayList<>();
                 size = 0;
             }
-            piece.add(item);
+            chunk.add(item);
             size += item.size();
         }
-        frames.add(framing.wrap(piece, true));
+        frames.add(framing.wrap(chunk, true));
         return frames;
     }
 

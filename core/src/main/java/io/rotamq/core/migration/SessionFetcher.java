@@ -72,9 +72,9 @@ final class SessionFetcher {
      * @param clean whether that node should discard the session
      */
     void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
-        Frame.Take question =
+        Frame.Take takeFrame =
                 new Frame.Take(loop.request(), clientId, epoch, clean, before.willFingerprint());
-        start(new Fetch(before, question, found, null));
+        start(new Fetch(before, takeFrame, found, null));
     }
 
     /**
@@ -88,7 +88,7 @@ final class SessionFetcher {
             Found found,
             Runnable failed) {
         boolean offline = mode == FetchMode.OFFLINE;
-        Frame.Take question =
+        Frame.Take takeFrame =
                 new Frame.Take(
                         loop.request(),
                         clientId,
@@ -98,7 +98,7 @@ final class SessionFetcher {
         start(
                 new Fetch(
                         offline ? before.with(before.expiry(), null) : before,
-                        question,
+                        takeFrame,
                         found,
                         failed));
     }
@@ -133,7 +133,7 @@ final class SessionFetcher {
 
     private final class Fetch {
         private final OwnerRecord before;
-        private final Frame.Take question;
+        private final Frame.Take takeFrame;
         private final Found found;
         private final @Nullable Runnable failed;
         private final long process;
@@ -149,18 +149,18 @@ final class SessionFetcher {
         /** When it last sent a frame about this session. */
         private long answered = begun;
 
-        private boolean asked;
+        private boolean requested;
         private boolean promised;
         private boolean willPublished;
         private long askAgain = begun;
 
-        Fetch(OwnerRecord before, Frame.Take question, Found found, @Nullable Runnable failed) {
+        Fetch(OwnerRecord before, Frame.Take takeFrame, Found found, @Nullable Runnable failed) {
             this.failed = failed;
             this.process = others.process(before.holder());
             this.before = before;
-            this.question = question;
+            this.takeFrame = takeFrame;
             this.found = found;
-            this.request = new Request(before.holder(), question.id());
+            this.request = new Request(before.holder(), takeFrame.id());
         }
 
         void look() {
@@ -182,7 +182,7 @@ final class SessionFetcher {
             } else {
                 timer =
                         loop.schedule(
-                                Math.min(left, asked ? POLL_MILLIS : RETRY_MILLIS), this::look);
+                                Math.min(left, requested ? POLL_MILLIS : RETRY_MILLIS), this::look);
             }
         }
 
@@ -199,15 +199,16 @@ final class SessionFetcher {
 
         /** Whether giving up would lose anything. */
         private boolean isWanted() {
-            return failed != null || (!question.discard() && before.expiry() > 0);
+            return failed != null || (!takeFrame.discard() && before.expiry() > 0);
         }
 
         private void ask(long now) {
-            if (others.send(request.node(), asked ? new Frame.Reminder(question) : question)) {
-                if (!asked) {
+            if (others.send(
+                    request.node(), requested ? new Frame.Reminder(takeFrame) : takeFrame)) {
+                if (!requested) {
                     alive = Math.max(alive, now + RECONNECT_MILLIS - timeout);
                 }
-                asked = true;
+                requested = true;
                 askAgain = now + REMIND;
             }
         }
@@ -219,8 +220,8 @@ final class SessionFetcher {
                     others.isReachable(node)
                             || others.isExpected(node)
                             || others.silence(node) < timeout
-                            || !others.hasApplied(question.epoch());
-            if (asked || soon) {
+                            || !others.hasApplied(takeFrame.epoch());
+            if (requested || soon) {
                 return timeout;
             }
             return others.isLive(node) ? RECONNECT_MILLIS : 0;
@@ -246,7 +247,7 @@ final class SessionFetcher {
             if (snapshot != null) {
                 replies.begin(request);
             }
-            end(!knows && before.isWillDue(question.discard()));
+            end(!knows && before.isWillDue(takeFrame.discard()));
             found.found(request, snapshot);
         }
 
@@ -256,7 +257,7 @@ final class SessionFetcher {
          */
         void giveUp() {
             replies.refuse(request, sender);
-            end(before.isWillDue(question.discard()));
+            end(before.isWillDue(takeFrame.discard()));
             if (failed == null) {
                 found.found(request, null);
             } else {
@@ -278,7 +279,7 @@ final class SessionFetcher {
             Will will = before.will();
             if (will != null && !willPublished) {
                 willPublished = true;
-                loop.publish(will, question.clientId());
+                loop.publish(will, takeFrame.clientId());
             }
         }
     }

@@ -42,7 +42,7 @@ public final class SessionMigration {
         this.sessions = shard.sessions();
         this.sender = new ReliableSender(loop, router.peers);
         this.storedForwarding =
-                new StoredForwarding(router, loop, snapshots, sender, shard.crossing());
+                new StoredForwarding(router, loop, snapshots, sender, shard.clusterShard());
         this.replicated = new ReplicatedTransfers(router, loop, sessions, snapshots, sender);
         this.owned =
                 new OwnedSessions(
@@ -58,7 +58,8 @@ public final class SessionMigration {
                         router.replies,
                         router.cluster.settings().takeoverWait());
         this.forwarding =
-                new MessageForwarding(router, loop, sessions, snapshots, sender, shard.crossing());
+                new MessageForwarding(
+                        router, loop, sessions, snapshots, sender, shard.clusterShard());
         this.handover =
                 new ShutdownHandover(
                         router.cluster, loop, sessions, snapshots, sender, forwarding, owned);

@@ -40,7 +40,7 @@ final class SessionOwners implements OwnerListener {
     private final AtomicInteger changing = new AtomicInteger();
 
     private volatile Listener listener = Listener.NOBODY;
-    private volatile boolean told;
+    private volatile boolean hasSnapshot;
 
     /** Actions that wait for the first snapshot; guarded by this. */
     private final List<Runnable> early = new ArrayList<>();
@@ -122,25 +122,25 @@ final class SessionOwners implements OwnerListener {
         void failed(String reason);
     }
 
-    void listen(Listener heard) {
-        listener = heard;
+    void listen(Listener value) {
+        listener = value;
     }
 
     /** Whether the first snapshot of the registry has arrived. */
     boolean hasSnapshot() {
-        return told;
+        return hasSnapshot;
     }
 
     synchronized void afterSnapshot(Runnable action) {
-        if (told) {
+        if (hasSnapshot) {
             action.run();
         } else {
             early.add(action);
         }
     }
 
-    private synchronized void tell() {
-        told = true;
+    private synchronized void snapshotArrived() {
+        hasSnapshot = true;
         early.forEach(Runnable::run);
         early.clear();
     }
@@ -271,10 +271,10 @@ final class SessionOwners implements OwnerListener {
                             changed.conflicted(null, Registry.ABSENT);
                             return;
                         }
-                        OwnerRecord there = OwnerRecord.parse(present.value());
-                        learnFromAnswer(clientId, of(there, present.revision()));
+                        OwnerRecord current = OwnerRecord.parse(present.value());
+                        learnFromAnswer(clientId, of(current, present.revision()));
                         answered(clientId);
-                        changed.conflicted(there, present.revision());
+                        changed.conflicted(current, present.revision());
                     }
 
                     @Override
@@ -344,20 +344,20 @@ final class SessionOwners implements OwnerListener {
             known.values().removeIf(owner -> !replicated || !owner.persistent());
             known.replaceAll((_, owner) -> unrestored(owner.holder()));
         }
-        Set<String> there =
+        Set<String> present =
                 owners.stream().map(entry -> clientId(entry.key())).collect(Collectors.toSet());
         inFlight.keySet().stream()
-                .filter(id -> !there.contains(id))
+                .filter(id -> !present.contains(id))
                 .forEach(id -> noteRemoval(id, revision));
         for (Map.Entry<String, Known> entry : known.entrySet()) {
-            if (!there.contains(entry.getKey())
+            if (!present.contains(entry.getKey())
                     && entry.getValue().epoch() <= revision
                     && entry.getValue().epoch() != Registry.ABSENT) {
                 known.remove(entry.getKey(), entry.getValue());
             }
         }
         owners.forEach(entry -> learn(clientId(entry.key()), of(entry)));
-        tell();
+        snapshotArrived();
         listener.replaced(wiped);
     }
 

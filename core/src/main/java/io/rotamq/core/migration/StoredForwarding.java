@@ -22,7 +22,7 @@ final class StoredForwarding {
     private final MigrationLoop loop;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
-    private final ClusterShard crossing;
+    private final ClusterShard clusterShard;
     private int active;
 
     StoredForwarding(
@@ -30,12 +30,12 @@ final class StoredForwarding {
             MigrationLoop loop,
             SessionSnapshots snapshots,
             ReliableSender sender,
-            ClusterShard crossing) {
+            ClusterShard clusterShard) {
         this.router = router;
         this.loop = loop;
         this.snapshots = snapshots;
         this.sender = sender;
-        this.crossing = crossing;
+        this.clusterShard = clusterShard;
     }
 
     boolean isIdle() {
@@ -69,7 +69,7 @@ final class StoredForwarding {
         /** The new owner registered the subscriptions before it wrote its record. */
         void begin() {
             SessionOwners.Known owner = router.owners.owner(entry.clientId());
-            crossing.flush(
+            clusterShard.flush(
                     Math.max(
                             router.cluster.membership().revision(),
                             owner == null ? 0 : owner.epoch()),

@@ -64,22 +64,22 @@ final class TransferQueue {
 
     private final class Line {
         private final SequencedMap<Request, Turn> waiting = new LinkedHashMap<>();
-        private long underWay;
+        private long inFlight;
 
         Turn next() {
             return waiting.pollFirstEntry().getValue();
         }
 
         void advance() {
-            while (underWay < WINDOW && !waiting.isEmpty()) {
+            while (inFlight < WINDOW && !waiting.isEmpty()) {
                 Turn next = next();
-                underWay += next.bytes();
+                inFlight += next.bytes();
                 next.transfer().begin(() -> end(next));
             }
         }
 
         private void end(Turn turn) {
-            underWay -= turn.bytes();
+            inFlight -= turn.bytes();
             loop.execute(this::advance);
         }
     }

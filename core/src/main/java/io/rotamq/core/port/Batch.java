@@ -278,7 +278,8 @@ public final class Batch {
 
     private void mine() {
         if (lent) {
-            throw new IllegalStateException("the store has the batch until its commit is told");
+            throw new IllegalStateException(
+                    "the store owns the batch until its commit callback runs");
         }
     }
 

@@ -41,21 +41,21 @@ public enum Counter {
             "Changes of retained messages that other nodes sent, repeats included"),
     CLUSTER_REMOVALS_FORGOTTEN(
             "cluster_removals_forgotten",
-            "Removals of retained messages forgotten before their time, for there were too many"),
+            "Deletions of retained messages forgotten early because there were too many"),
     CLUSTER_REFUSED("cluster_refused", "Group messages that other nodes answered gone or busy"),
     CLUSTER_UNCERTAIN(
             "cluster_uncertain",
-            "Messages of which nobody knew whether another node had them: QoS 1 may be doubled"),
+            "Messages that another node may or may not have received: QoS 1 may be duplicated"),
     CLUSTER_LANES_UNHEARD(
             "cluster_lanes_unheard",
-            "Times that the lanes of a key_shared group began before all nodes had said which keys"
-                    + " their members hold"),
+            "Times that a key_shared group resumed before all nodes had reported their locked"
+                    + " keys"),
     CLUSTER_MOVES_UNHEARD(
             "cluster_moves_unheard",
-            "Sessions that left this node before all nodes had said that they know where to"),
+            "Migrated sessions released before all nodes had confirmed the new route"),
     CLUSTER_WILLS_UNCERTAIN(
             "cluster_wills_uncertain",
-            "Wills left unpublished because nobody could tell whether another node had them"),
+            "Wills left unpublished because another node may have published them"),
     CLUSTER_ACKS_LATE(
             "cluster_acks_late", "Acknowledgements that left before other nodes had answered"),
     CLUSTER_SUBACKS_LATE(

@@ -23,7 +23,7 @@ public record RetryPolicy(
     public static final RetryPolicy IMMEDIATE = new RetryPolicy(0, 0, 0, null);
 
     private static final long FIRST_DELAY = 1_000;
-    private static final int MOST_DOUBLINGS = 30;
+    private static final int MAXIMUM_DOUBLINGS = 30;
 
     /** Whether a message that failed so often is given up. */
     public boolean isExhausted(int failures) {
@@ -39,6 +39,6 @@ public record RetryPolicy(
         int doublings = failures - (maximumAttempts > 0 ? 2 : 3);
         return doublings < 0
                 ? 0
-                : Math.min(maximumDelay, FIRST_DELAY << Math.min(doublings, MOST_DOUBLINGS));
+                : Math.min(maximumDelay, FIRST_DELAY << Math.min(doublings, MAXIMUM_DOUBLINGS));
     }
 }

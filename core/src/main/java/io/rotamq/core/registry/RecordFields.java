@@ -17,14 +17,14 @@ public final class RecordFields {
     private final Map<String, String> values = new LinkedHashMap<>();
 
     public static RecordFields parse(String text) {
-        RecordFields facts = new RecordFields();
-        for (String fact : text.split(" ", -1)) {
-            int equals = fact.indexOf('=');
+        RecordFields fields = new RecordFields();
+        for (String field : text.split(" ", -1)) {
+            int equals = field.indexOf('=');
             if (equals > 0) {
-                facts.read(fact.substring(0, equals), fact.substring(equals + 1));
+                fields.read(field.substring(0, equals), field.substring(equals + 1));
             }
         }
-        return facts;
+        return fields;
     }
 
     /**

@@ -13,16 +13,16 @@ public final class RendezvousHash {
 
     /** The node with the highest weight for the name; empty if the list is empty. */
     public static String owner(String name, List<String> nodes) {
-        String heaviest = "";
-        long most = Long.MIN_VALUE;
+        String winner = "";
+        long highest = Long.MIN_VALUE;
         for (String node : nodes) {
             long weight = mix(mix(name.hashCode()) ^ node.hashCode());
-            if (weight > most) {
-                most = weight;
-                heaviest = node;
+            if (weight > highest) {
+                highest = weight;
+                winner = node;
             }
         }
-        return heaviest;
+        return winner;
     }
 
     private static long mix(long word) {

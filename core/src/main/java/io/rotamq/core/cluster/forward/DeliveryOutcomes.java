@@ -171,7 +171,7 @@ final class DeliveryOutcomes {
 
     private void memberChanged(Member member) {
         Group group = member.group();
-        group.refresh(member);
+        group.members().refresh(member);
         if (group.pending() > 0) {
             shard.requestDispatch(group);
         }

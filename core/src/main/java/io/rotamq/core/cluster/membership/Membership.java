@@ -15,7 +15,7 @@ public final class Membership {
     private final Peers peers;
 
     private volatile boolean hasSnapshot;
-    private volatile @Nullable String outdated = "nothing was heard yet";
+    private volatile @Nullable String outdated = "the registry has not answered yet";
     private volatile long revision;
     private volatile boolean leaving;
 

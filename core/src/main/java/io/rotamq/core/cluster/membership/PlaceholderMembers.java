@@ -70,7 +70,9 @@ public final class PlaceholderMembers {
                                 Grant.of(record.qos(), false, false, 0, 0),
                                 KeyFilter.of(record.keys()),
                                 added ->
-                                        added.group().admit(added, Roster.ELSEWHERE | ++positions));
+                                        added.group()
+                                                .members()
+                                                .admit(added, Roster.ELSEWHERE | ++positions));
         placeholders.put(key, new Placeholder(key, member));
     }
 

@@ -195,7 +195,7 @@ public final class RemoteRoutes {
                             session.member(member);
                             member.onlineSince(since);
                             session.syncWindow();
-                            member.group().admit(member, Peers.position(peer, joined));
+                            member.group().members().admit(member, Peers.position(peer, joined));
                         });
         peer.members().put(Peer.key(added.group().toString(), clientId), session);
         dispatchBacklog(added.group());
@@ -213,9 +213,9 @@ public final class RemoteRoutes {
         session.update(record);
         member.onlineSince(since);
         if (before.qos() != record.qos() || !before.keys().equals(record.keys())) {
-            group.resubscribe(member, grant(record), KeyFilter.of(record.keys()));
+            group.members().resubscribe(member, grant(record), KeyFilter.of(record.keys()));
         }
-        group.refresh(member);
+        group.members().refresh(member);
         memberAgeChanged(member);
         dispatchBacklog(group);
     }
@@ -227,7 +227,7 @@ public final class RemoteRoutes {
         Group group = member.group();
         StrategyName strategy = group.settings().choice().strategy();
         if (strategy == StrategyName.FAILOVER || strategy == StrategyName.EXCLUSIVE) {
-            group.refresh();
+            group.members().refresh();
         }
     }
 
@@ -256,7 +256,7 @@ public final class RemoteRoutes {
         for (RemoteSession session : peer.members().values()) {
             session.syncWindow();
             Member member = session.member();
-            member.group().refresh(member);
+            member.group().members().refresh(member);
             dispatchBacklog(member.group());
         }
         for (RemoteSession queues : peer.keyQueues().values()) {
@@ -306,7 +306,7 @@ public final class RemoteRoutes {
     private void applyEffect(RemoteSession session, Effect effect, boolean wasOnline) {
         Member member = session.member();
         if (wasOnline != session.isOnline() || member.groupQueuesOffline()) {
-            member.group().refresh(member);
+            member.group().members().refresh(member);
         }
         if (effect == Effect.CREDIT && member.group().pending() > 0) {
             node.requestDispatch(member);

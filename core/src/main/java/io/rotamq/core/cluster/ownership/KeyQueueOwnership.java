@@ -205,7 +205,9 @@ public final class KeyQueueOwnership {
         }
     }
 
-    /** A replicated node's queues and keys come back, and newer messages must not pass them. */
+    /**
+     * A lost replicated node's messages will be recovered, and newer ones must not overtake them.
+     */
     private static boolean isAlwaysAwaited(Peer peer, OwnershipState state) {
         return peer.isReplicated() && state.group.isDurable();
     }

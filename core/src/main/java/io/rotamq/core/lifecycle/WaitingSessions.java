@@ -1,4 +1,4 @@
-package io.rotamq.core;
+package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.session.Session;
 import java.util.ArrayDeque;
@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The sessions of one shard that wait for a commit or a deadline. Owned by the shard. */
-final class WaitingSessions {
+/** The sessions of one shard that wait for a commit or a deadline. Owned by the shard. Internal. */
+public final class WaitingSessions {
     private static final int PURGE_STEPS = 20_000;
 
     private final Set<Session> awaitingCommit = new LinkedHashSet<>();
@@ -16,23 +16,23 @@ final class WaitingSessions {
     /** Sessions with queued messages that can expire. */
     private final Deque<Session> expiring = new ArrayDeque<>();
 
-    void awaitCommit(Session session) {
+    public void awaitCommit(Session session) {
         awaitingCommit.add(session);
     }
 
     /** Resumes the sessions that wait for a commit. */
-    void committed() {
+    public void committed() {
         List<Session> waiting = List.copyOf(awaitingCommit);
         awaitingCommit.clear();
         waiting.forEach(Session::sendCommitted);
     }
 
-    void awaitExpiry(Session session) {
+    public void awaitExpiry(Session session) {
         expiring.add(session);
     }
 
     /** Drops expired queued messages, with bounded work per call. */
-    void purge(long now) {
+    public void purge(long now) {
         int steps = 0;
         for (int left = expiring.size(); left > 0 && steps < PURGE_STEPS; left--) {
             Session session = expiring.remove();
