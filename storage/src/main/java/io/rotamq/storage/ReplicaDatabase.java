@@ -174,12 +174,13 @@ public final class ReplicaDatabase implements AutoCloseable {
         database.reclaimer().diskNearlyFull();
     }
 
-    /**
-     * Internal. Rises whenever the space of deleted entries has been freed. An earlier {@link
-     * #checkpoint} still holds that space through its hard links.
-     */
-    public long reclaimCount() {
-        return database.reclaimer().count();
+    /** Internal. The size of the SST files that only a {@link #checkpoint} still keeps on disk. */
+    public long obsoleteBytes(List<Path> checkpoint) {
+        return checkpoint.stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .filter(file -> !Files.exists(database.directory().resolve(file.getFileName())))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     /** The store of this replica's writer, to be closed before the replica. */

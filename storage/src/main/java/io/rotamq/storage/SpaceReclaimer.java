@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
@@ -53,7 +52,6 @@ final class SpaceReclaimer {
             Thread.ofPlatform().name("rotamq-storage-reclaim").daemon().unstarted(this::run);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicBoolean nearlyFull = new AtomicBoolean();
-    private final AtomicLong count = new AtomicLong();
 
     /** Cancelling stops a running compaction; the flag must be set once before its first use. */
     private final CompactRangeOptions compaction =
@@ -79,11 +77,6 @@ final class SpaceReclaimer {
     /** Makes the next pass come sooner and free smaller amounts. Any thread. */
     void diskNearlyFull() {
         nearlyFull.set(true);
-    }
-
-    /** The number of passes that have freed space. Any thread. */
-    long count() {
-        return count.get();
     }
 
     private void run() {
@@ -124,21 +117,19 @@ final class SpaceReclaimer {
             rangesAtFlush = ranges;
         }
         long pending = pendingBytes(ranges);
-        boolean compactedAny = (flush || pending >= MIN_BYTES) && compact(ranges, pending, urgent);
-        if (compactedAny || (flush && walBytes >= MIN_BYTES)) {
-            count.incrementAndGet();
+        if (flush || pending >= MIN_BYTES) {
+            compact(ranges, pending, urgent);
         }
     }
 
-    /** Returns whether any range was worth compacting. */
-    private boolean compact(List<TrimmedRange> ranges, long pendingBytes, boolean urgent)
+    private void compact(List<TrimmedRange> ranges, long pendingBytes, boolean urgent)
             throws RocksDBException {
         long allBytes = database.property(Kind.LOG, "rocksdb.live-sst-files-size");
         long minBytes = urgent ? MIN_BYTES : LARGE_RANGE_BYTES;
         if (pendingBytes >= allBytes / LARGE_SHARE_DIVISOR) {
             minBytes = 1;
         }
-        boolean any = false;
+
         for (TrimmedRange range : ranges) {
             // Measured again, since compacting one range also cleans others in the same files.
             if (pendingBytes(range) >= minBytes) {
@@ -146,10 +137,8 @@ final class SpaceReclaimer {
                         .compactRange(
                                 database.column(Kind.LOG), range.from(), range.to(), compaction);
                 remainders.put(range, range.fileBytes(database));
-                any = true;
             }
         }
-        return any;
     }
 
     private long pendingBytes(List<TrimmedRange> ranges) {

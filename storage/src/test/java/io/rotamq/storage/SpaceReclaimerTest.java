@@ -55,7 +55,6 @@ class SpaceReclaimerTest {
         store.reclaimer().reclaim(false);
 
         assertThat(diskBytes()).isLessThan(MIB);
-        assertThat(store.reclaimer().count()).isPositive();
     }
 
     @Test
@@ -95,7 +94,6 @@ class SpaceReclaimerTest {
         store.reclaimer().reclaim(false);
 
         assertThat(store.sizes().stream().mapToLong(KindSize::writtenBytes).sum()).isLessThan(MIB);
-        assertThat(store.reclaimer().count()).isZero();
     }
 
     @Test

@@ -58,9 +58,8 @@ final class RatisOptions {
         Log.setSegmentCacheNumMax(properties, 1);
         // Commit indexes in the log would double the syncs.
         Log.setLogMetadataEnabled(properties, false);
-        // A dead follower must not keep the log; one that is in sync must not need a snapshot.
-        Log.setPurgeUptoSnapshotIndex(properties, true);
-        Log.setPurgePreservationLogNum(properties, 2 * Replica.IN_SYNC_LAG);
+        // Ratis purges what every peer has; Replica.purgeLog also what a dead follower lacks.
+        Log.setPurgeUptoSnapshotIndex(properties, false);
         Log.setPurgeGap(properties, 1);
         // By default an entry torn by a crash prevents the start. RaftFiles tells that from damage.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);

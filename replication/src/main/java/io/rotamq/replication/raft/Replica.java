@@ -284,8 +284,7 @@ public final class Replica {
 
     /** Takes a snapshot and purges the log before it. */
     public CompletableFuture<Boolean> snapshot() {
-        return call(
-                () ->
+        return call(() ->
                         server.snapshotManagementAsync(
                                 SnapshotManagementRequest.newCreate(
                                         client,
@@ -293,7 +292,30 @@ public final class Replica {
                                         group,
                                         calls.incrementAndGet(),
                                         SNAPSHOT_MILLIS,
-                                        1)));
+                                        1)))
+                .thenCompose(taken -> purgeLog().handle((_, _) -> taken));
+    }
+
+    /**
+     * Deletes the log before the snapshot, except recent entries that a follower lacks: a dead
+     * follower must not keep the log, and one that is in sync must not need a snapshot.
+     */
+    CompletableFuture<Long> purgeLog() {
+        return CompletableFuture.supplyAsync(this::purgeableIndex)
+                .thenCompose(division.getRaftLog()::purge);
+    }
+
+    private long purgeableIndex() {
+        Map<String, Long> lag = lag();
+        long applied = appliedIndex();
+        long kept =
+                configuration().voters().stream()
+                        .mapToLong(voter -> lag.getOrDefault(voter, Long.MAX_VALUE))
+                        .max()
+                        .orElse(0);
+        // One more, because an append names the entry before its first.
+        return Math.min(
+                machine().snapshots().index(), applied - Math.min(kept, 2 * IN_SYNC_LAG) - 1);
     }
 
     CompletableFuture<Boolean> submit(Command command) {

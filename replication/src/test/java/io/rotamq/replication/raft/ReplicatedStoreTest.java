@@ -143,6 +143,24 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void purgesTheLogThatAllFollowersHave() throws IOException {
+        GroupWriter writer = group.writer(a);
+        for (int i = 0; i < 14; i++) {
+            assertThat(put(writer, "key", new byte[900_000]).join()).isEqualTo("committed");
+        }
+        eventually()
+                .until(() -> group.replica(a).lag().values().stream().allMatch(lag -> lag == 0));
+
+        assertThat(group.replica(a).snapshot().join()).isTrue();
+
+        assertThat(
+                        DurableFiles.walk(group.files(a).resolve("current")).stream()
+                                .mapToLong(file -> file.toFile().length())
+                                .sum())
+                .isLessThan(6 << 20);
+    }
+
+    @Test
     void leadershipOfAnIdleGroupMovesToAFollowerWhoseAcknowledgementWasLost() throws IOException {
         GroupWriter writer = group.writer(a);
         group.stop(c);
