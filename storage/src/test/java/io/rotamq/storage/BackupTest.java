@@ -33,7 +33,7 @@ class BackupTest {
     }
 
     @Test
-    void hasWhatWasCommittedBeforeIt() throws IOException {
+    void containsEarlierCommits() throws IOException {
         try (RocksDbStore store = open(directory)) {
             put(store, "before");
             store.backup(backup);
@@ -51,7 +51,7 @@ class BackupTest {
     }
 
     @Test
-    void isWholeWhileTheStoreIsWritten() throws Exception {
+    void isConsistentUnderConcurrentWrites() throws Exception {
         Map<Integer, Long> told = new ConcurrentHashMap<>();
         List<Map<Integer, Long>> before = new ArrayList<>();
         try (RocksDbStore store = open(directory)) {

@@ -18,10 +18,10 @@ class CrashTest {
     @TempDir Path directory;
 
     @Test
-    void whatWasToldIsThereAndBatchesAreWholeAfterAKill() throws IOException {
+    void acknowledgedBatchesSurviveAKillWhole() throws IOException {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
-            // Now and then right at the start, mostly in full flight.
+            // Sometimes right after the start, usually under full load.
             int commits = random.nextInt(8) == 0 ? 0 : 1 + random.nextInt(6_000);
             Map<Integer, Long> told;
             try (CrashedProcess process = CrashedProcess.start(directory, WRITERS)) {

@@ -11,8 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process of its own that writes {@link Load} into a store, and says on its output what was
- * committed; to be killed.
+ * A child process that writes {@link Load} into a store and prints each commit, until it is killed.
  */
 final class CrashedProcess implements AutoCloseable {
     private final Process process;
@@ -45,9 +44,7 @@ final class CrashedProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /**
-     * Reads what was committed until there were so many more; false if the process ended before.
-     */
+    /** Reads that many more commits from its output; false if the process ended first. */
     boolean awaitCommits(int more) throws IOException {
         int wanted = commits + more;
         while (commits < wanted) {
@@ -62,17 +59,16 @@ final class CrashedProcess implements AutoCloseable {
 
     private void note(String line) {
         String[] parts = line.split(" ", 3);
-        // The last line before the end may be cut.
+        // The last line may be truncated.
         if (parts.length == 3 && parts[2].equals(".")) {
             committed.put(Integer.valueOf(parts[0]), Long.valueOf(parts[1]));
             commits++;
         }
     }
 
-    /** SIGKILL, and the last batch of each writer that was said to be committed. */
+    /** Sends SIGKILL; returns the last acknowledged batch of each writer. */
     Map<Integer, Long> kill() throws IOException {
-        // Through its handle: the process itself would close the output, and with it the last
-        // lines.
+        // Process.destroyForcibly would close the output and lose its last lines.
         process.toHandle().destroyForcibly();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             note(line);
@@ -93,7 +89,7 @@ final class CrashedProcess implements AutoCloseable {
         kill();
     }
 
-    /** Goes on where the process before was killed. */
+    /** Continues from the state that the killed process left. */
     public static void main(String[] arguments) {
         RocksDbStore store = RocksDbStore.open(StorageSettings.of(Path.of(arguments[0]), Sync.OS));
         Map<Integer, Long> last = Load.check(store);

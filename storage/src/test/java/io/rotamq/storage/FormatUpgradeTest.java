@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way of a store to a newer format, with formats that there are not yet. */
+/** Upgrades of the store format, with made-up versions. */
 class FormatUpgradeTest {
     @TempDir Path directory;
 
@@ -45,7 +45,7 @@ class FormatUpgradeTest {
     }
 
     @Test
-    void runsTheStepsFromTheVersionThatIsThere() throws IOException {
+    void runsTheStepsFromTheStoredVersion() throws IOException {
         upgrade(2);
         assertThat(done).containsExactly("2 to 3", "3 to 4");
         assertThat(format()).isEqualTo("rotamq store 4");
@@ -54,7 +54,7 @@ class FormatUpgradeTest {
     }
 
     @Test
-    void beginsAStepThatWasCutShortAnew() throws IOException {
+    void repeatsAnInterruptedStep() throws IOException {
         power = false;
         assertThatThrownBy(() -> upgrade(1)).hasMessage("no power");
         assertThat(format()).isEqualTo("rotamq store 2");
@@ -65,7 +65,7 @@ class FormatUpgradeTest {
     }
 
     @Test
-    void knowsNoWayFromWhatItDoesNotKnow() throws IOException {
+    void refusesAnUnknownVersion() throws IOException {
         for (int from : new int[] {0, 5}) {
             assertThatThrownBy(() -> upgrade(from))
                     .isInstanceOf(StoreException.class)

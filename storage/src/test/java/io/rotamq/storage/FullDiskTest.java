@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 
-/** On a small file system of its own, where that may be mounted. */
+/** Runs on a small dedicated file system, if one can be mounted. */
 class FullDiskTest {
     private static final int MIB = 1 << 20;
     private static final int SIZE = 160 * MIB;
@@ -54,7 +54,7 @@ class FullDiskTest {
 
     @Test
     @Tag("C109")
-    void refusesBeforeTheDiskIsFullAndGoesOnWhenThereIsSpace() throws IOException {
+    void refusesWritesBeforeTheDiskIsFullAndResumesWithSpace() throws IOException {
         try (RocksDbStore store = open(64L * MIB)) {
             Path ballast = ballast(free() - 80L * MIB);
             int written = 0;
@@ -76,7 +76,7 @@ class FullDiskTest {
 
     @Test
     @Tag("full") // NearlyFullTest covers this in the fast check
-    void getsItsOwnSpaceBackWhenWhatItHasIsDeleted() throws IOException {
+    void reclaimsTheSpaceOfDeletedEntries() throws IOException {
         try (RocksDbStore store = open(64L * MIB)) {
             int written = 0;
             while (store.state() instanceof State.Accepting) {
@@ -94,7 +94,7 @@ class FullDiskTest {
         }
     }
 
-    /** Without a reserve the disk really is full some time. */
+    /** Without a reserve, writes fail with ENOSPC. */
     @Test
     void survivesADiskWithoutAnySpace() throws IOException {
         try (RocksDbStore store = open(0)) {

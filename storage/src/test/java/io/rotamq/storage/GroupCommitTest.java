@@ -67,7 +67,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatGathersWhileTheDiskIsBusyShareOneSync() {
+    void batchesQueuedDuringASyncShareTheNext() {
         write(put("first", 1));
         for (int i = 0; i < 50; i++) {
             write(put("k" + i, 10));
@@ -97,7 +97,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whoeverWritesWaitsWhileTheQueueIsFull() throws InterruptedException {
+    void writersBlockWhileTheQueueIsFull() throws InterruptedException {
         AtomicInteger handedOver = new AtomicInteger();
         Thread writer =
                 Thread.ofPlatform()
@@ -119,7 +119,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void anAnswerMayWriteWithoutWaitingForItself() {
+    void aCallbackMayWriteToAFullQueue() {
         guard.countDown();
         write(
                 put("first", 20_000),
@@ -133,7 +133,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void oneWhoFailsWhenToldHarmsNobodyElse() {
+    void aFailingCallbackDoesNotAffectOthers() {
         write(
                 put("first", 1),
                 failure -> {
@@ -147,7 +147,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void everybodyIsToldOfAFaultInTheStoreItself() {
+    void anInternalErrorFailsEveryRequest() {
         fault = new AssertionError("a fault of the store");
         for (int i = 0; i < 3; i++) {
             write(put("k" + i, 1));
@@ -163,7 +163,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void thoseWhoWaitForRoomAreToldWhenTheStoreIsClosed() throws InterruptedException {
+    void closingAnswersBlockedWriters() throws InterruptedException {
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             String name = "w" + i;

@@ -12,9 +12,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Batches of writers whose traces in a store tell whether any was lost, torn or reordered. Batch n
- * of a writer says so in META, stores a number of messages that follows from n, and deletes those
- * of the batch that lies {@link #KEPT} before it.
+ * A workload whose stored state shows whether any batch was lost, torn or reordered. Batch n of a
+ * writer records n in META, stores a number of messages derived from n, and deletes the messages of
+ * batch n - {@link #KEPT}.
  */
 final class Load {
     static final int KEPT = 5;
@@ -22,7 +22,7 @@ final class Load {
 
     private Load() {}
 
-    /** Hears of commits. */
+    /** Is notified of commits. */
     interface Listener {
         void committed(int writer, long number);
     }
@@ -89,7 +89,7 @@ final class Load {
     /**
      * The last batch of each writer.
      *
-     * @throws AssertionError when what is there is not what batches in order leave
+     * @throws AssertionError if the stored state cannot result from whole batches in order
      */
     static Map<Integer, Long> check(Store store) {
         Map<Integer, Long> last = new TreeMap<>();

@@ -14,43 +14,43 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Cuts the power of a store's disk in the middle of a group. What it leaves is in a copy: of the
- * log file everything up to the last sync, and of what was written since then a part, or rubbish of
- * the same length. Told apart by the length of the file when a sync returned. The other files are
- * as they are, because RocksDB syncs those itself before it relies on them; the load has to be too
- * small for new ones to appear meanwhile.
+ * Simulates a power cut during a group commit, by copying the store. The copy has the WAL up to the
+ * last sync, followed by a prefix of the later writes or by random bytes. Other files are copied
+ * whole, because RocksDB syncs them before it relies on them. The load must be too small to cause a
+ * flush.
  */
 public final class PowerCut {
     private final Path copy;
     private final Random random;
-    private final Runnable whenDark;
+    private final Runnable onPowerCut;
     private final AtomicInteger groups = new AtomicInteger();
     private volatile boolean dark;
     private Path directory = Path.of("");
     private volatile long synced;
 
     /**
-     * @param copy of the store as it is afterwards
-     * @param whenDark what happens then; on the storage thread, which never told anybody since
+     * @param copy where to put the store as the power cut leaves it
+     * @param onPowerCut runs at the cut, on the storage thread, before any further write is
+     *     acknowledged
      */
-    public PowerCut(Path copy, Random random, Runnable whenDark) {
+    public PowerCut(Path copy, Random random, Runnable onPowerCut) {
         this.copy = copy;
         this.random = random;
-        this.whenDark = whenDark;
+        this.onPowerCut = onPowerCut;
     }
 
-    /** A store on that disk. */
+    /** Opens a store on the simulated disk. */
     public RocksDbStore open(StorageSettings settings) {
         directory = settings.directory();
         return RocksDbStore.open(settings, null, sink -> (part, sync) -> write(sink, part, sync));
     }
 
-    /** Lets so many more groups reach the disk; the power goes with the last of them. */
+    /** Cuts the power during the last of this many further group commits. */
     public void after(int more) {
         groups.set(more);
     }
 
-    /** Length of the log when it was synced last. */
+    /** The length of the WAL at its latest sync. */
     long synced() {
         return synced;
     }
@@ -71,7 +71,7 @@ public final class PowerCut {
             if (last) {
                 copyAsAfterACut();
                 dark = true;
-                whenDark.run();
+                onPowerCut.run();
                 throw new RocksDBException("no power");
             }
             if (sync) {
@@ -110,7 +110,7 @@ public final class PowerCut {
         }
     }
 
-    /** The newest. */
+    /** The newest WAL file. */
     private static Path logFile(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("db"))) {
             return files.filter(file -> file.toString().endsWith(".log"))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store has after a {@link PowerCut}. */
+/** Recovery after a {@link PowerCut}. */
 class PowerCutTest {
     private static final int ROUNDS = Integer.getInteger("rotamq.crash.rounds", 6);
     private static final long SEED = Long.getLong("rotamq.crash.seed", 1);
@@ -26,7 +26,7 @@ class PowerCutTest {
 
     @Test
     @Tag("C108")
-    void whatWasToldIsThereAfterAPowerCut() throws IOException {
+    void acknowledgedBatchesSurviveAPowerCut() throws IOException {
         Path directory = temporary.resolve("0");
         for (int round = 0; round < ROUNDS; round++) {
             Path next = temporary.resolve(Integer.toString(round + 1));
@@ -43,9 +43,9 @@ class PowerCutTest {
         }
     }
 
-    /** Else the test above would say nothing. */
+    /** Shows that the simulation does lose unsynced writes. */
     @Test
-    void withoutSyncsAPowerCutTakesWhatWasTold() throws IOException {
+    void withoutSyncsAPowerCutLosesAcknowledgedBatches() throws IOException {
         Path next = temporary.resolve("next");
         Life life = new Life(temporary.resolve("0"), next, Sync.OS, random);
         Map<Integer, Long> told = life.run(100);
@@ -62,7 +62,7 @@ class PowerCutTest {
         }
     }
 
-    /** A life of a store under load, up to the cut in the middle of a group. */
+    /** One run of a store under load, until the power cut. */
     private static final class Life {
         private final Path directory;
         private final Sync sync;
@@ -75,7 +75,7 @@ class PowerCutTest {
             this.cut = new PowerCut(copy, random, () -> {});
         }
 
-        /** What had been told before the cut. */
+        /** The batches that were acknowledged before the cut. */
         Map<Integer, Long> run(int groups) {
             cut.after(groups);
             List<Thread> writers = new ArrayList<>();

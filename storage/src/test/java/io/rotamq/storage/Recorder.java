@@ -15,12 +15,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Writes, and waits for what became of it. */
+/** Writes batches and collects their results. */
 final class Recorder {
     private final AtomicInteger open = new AtomicInteger();
     private final List<Failure> failures = new CopyOnWriteArrayList<>();
 
-    /** Hands a batch over. */
+    /** Submits a batch. */
     void write(Store store, Batch batch) {
         open.incrementAndGet();
         store.write(batch, new Counting());
@@ -30,7 +30,7 @@ final class Recorder {
         write(store, new Batch().put(kind, bytes(key), bytes(value)));
     }
 
-    /** Waits until all that was handed over was answered; says what failed since the last time. */
+    /** Waits for all submitted batches; returns the failures since the previous call. */
     List<Failure> settle() {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(2))

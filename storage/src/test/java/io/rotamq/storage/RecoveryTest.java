@@ -17,7 +17,7 @@ class RecoveryTest {
     @TempDir Path directory;
 
     @Test
-    void readsAMillionEntriesAndSaysHowFarItIs() {
+    void scansAMillionEntriesAndReportsProgress() {
         Recorder recorder = new Recorder();
         try (RocksDbStore store = open()) {
             byte[] payload = new byte[256];

@@ -61,9 +61,9 @@ class RocksDbLogTest extends LogContract {
         return new RocksDBException(new Status(Status.Code.IOError, code, "eio"));
     }
 
-    /** The batch that failed is there all the same, and longer than the one in its place. */
+    /** The failed batch did reach the disk, and is longer than the one that replaces it. */
     @Test
-    void hasNoTraceOfAnAppendThatFailedBehindTheNext() {
+    void theNextAppendRemovesAFailedOne() {
         RocksDbLog log = Objects.requireNonNull(store).log("test");
         log.takeover(1, answer());
         append(log, "a");

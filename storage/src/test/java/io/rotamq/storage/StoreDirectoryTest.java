@@ -24,7 +24,7 @@ class StoreDirectoryTest {
     @TempDir Path temporary;
 
     @Test
-    void leavesADirectoryOfSomethingElseAsItIs() throws IOException {
+    void leavesAForeignDirectoryUnchanged() throws IOException {
         Path directory = Files.createDirectory(temporary.resolve("photos"));
         Files.writeString(directory.resolve("holiday.txt"), "sun");
         refuses(directory, "holds other files and no RotaMQ store");
@@ -34,7 +34,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void isForOneAtATime() {
+    void cannotBeOpenedTwice() {
         Path directory = temporary.resolve("store");
         try (RocksDbStore first = open(directory)) {
             String holder = "is in use by process " + ProcessHandle.current().pid();
@@ -47,7 +47,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void isForOneProcessAtATime() throws IOException {
+    void cannotBeOpenedByTwoProcesses() throws IOException {
         Path directory = temporary.resolve("store");
         try (CrashedProcess other = CrashedProcess.start(directory, 1)) {
             other.awaitCommits(1);
@@ -100,7 +100,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void beginsAnewWhereTheFirstStartWasCutShort() throws IOException {
+    void restartsAnInterruptedCreation() throws IOException {
         Path directory = filled();
         Files.move(directory.resolve("format"), directory.resolve("format.new"));
         open(directory).close();
@@ -153,7 +153,7 @@ class StoreDirectoryTest {
         }
     }
 
-    /** Turns bytes in the middle over. */
+    /** Corrupts bytes in the middle of a file. */
     private static void scribble(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int middle = bytes.length / 2;
