@@ -137,7 +137,7 @@ class ModulesTest {
                                                 "io.netty..")
                                         .or(resideInAnyPackage(ITS_LIBRARIES))
                                         .or(belongTo(type(SessionSnapshot.class)))))
-                .because("frames and entries are the core's, and only a session's luggage is more")
+                .because("frames and entries are the core's, and only the session snapshot is needed besides")
                 .check(Production.CLASSES);
     }
 
@@ -181,6 +181,15 @@ class ModulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.rotamq.bench..", "io.rotamq.worker..")
+                .check(Production.CLASSES);
+    }
+
+    @Test
+    void nothingShippedDependsOnTheLaunchersOfTestsAndBenchmarks() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.rotamq.launcher..")
                 .check(Production.CLASSES);
     }
 

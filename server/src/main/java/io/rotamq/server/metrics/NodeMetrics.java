@@ -67,11 +67,11 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
                 (double) node.retainedBytes());
         sink.gauge(
                 PREFIX + "waiting_bytes",
-                "Bytes of messages that wait in queues and backlogs",
+                "Bytes of messages in queues and backlogs",
                 (double) node.memoryUsed());
         sink.gauge(
                 PREFIX + "session_bytes",
-                "Bytes of all sessions, their messages aside",
+                "Bytes of all sessions, excluding their messages",
                 (double) node.sessionMemoryUsed());
     }
 
@@ -147,7 +147,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
             gauge(
                     sink,
                     "group_waiting_messages",
-                    "Messages that wait in groups",
+                    "Messages queued in share groups",
                     waiting,
                     strategy);
             gauge(sink, "groups_slowed", "Groups whose publishers are slowed", slowed, strategy);

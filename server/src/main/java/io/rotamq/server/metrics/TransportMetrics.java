@@ -16,18 +16,18 @@ public final class TransportMetrics implements MetricsSource {
     @Override
     public void collect(MetricsSink sink) {
         count(sink, "accepted", "Network connections accepted", counters.accepted());
-        count(sink, "refused", "Connections closed for being too many", counters.refused());
+        count(sink, "refused", "Connections refused at the connection limit", counters.refused());
         count(sink, "bytes_received", "Bytes read", counters.bytesReceived());
         count(sink, "bytes_sent", "Bytes written", counters.bytesSent());
-        count(sink, "forced_closes", "Connections cut off unread", counters.forcedCloses());
-        count(sink, "failures", "Errors that cost one connection", counters.containedFailures());
+        count(sink, "forced_closes", "Connections closed with unsent data", counters.forcedCloses());
+        count(sink, "failures", "Errors that closed one connection", counters.containedFailures());
         count(sink, "failed_handshakes", "Failed TLS handshakes", counters.failedHandshakes());
-        count(sink, "refused_upgrades", "HTTP without WebSocket", counters.refusedUpgrades());
-        count(sink, "broken_frames", "WebSockets closed for a frame", counters.brokenFrames());
+        count(sink, "refused_upgrades", "HTTP requests without a WebSocket upgrade", counters.refusedUpgrades());
+        count(sink, "broken_frames", "WebSockets closed for an invalid frame", counters.brokenFrames());
         count(sink, "moves", "Connections handed to another loop", counters.moves());
         count(sink, "congestion_pauses", "Pauses of reading", counters.congestionPauses());
-        count(sink, "tls_reloads", "Certificates taken over", counters.tlsReloads());
-        count(sink, "failed_tls_reloads", "Unusable certificates", counters.failedTlsReloads());
+        count(sink, "tls_reloads", "Certificate reloads", counters.tlsReloads());
+        count(sink, "failed_tls_reloads", "Failed certificate reloads", counters.failedTlsReloads());
     }
 
     private static void count(MetricsSink sink, String name, String help, long value) {

@@ -40,7 +40,7 @@ final class ClusterRules {
     record Parsed(List<SharingRule> rules, List<String> errors) {}
 
     /**
-     * Starts from this node's stored rules, and runs {@code onChange} when the cluster's change.
+     * Starts from this node's stored rules, and runs {@code onChange} after each change in etcd.
      */
     void begin(List<SharingRule> stored, Runnable onChange) {
         book.begin(
@@ -71,7 +71,7 @@ final class ClusterRules {
                 rules.add(SharingRule.runtime(texts));
             } catch (ConfigurationException e) {
                 errors.add(
-                        "the rule for share %s and filter %s does not hold on this node: %s"
+                        "the rule for share %s and filter %s cannot be applied on this node: %s"
                                 .formatted(each.share(), each.filter(), e.getMessage()));
             }
         }
@@ -120,8 +120,7 @@ final class ClusterRules {
     }
 
     private String unknown(String reason) {
-        return ("etcd did not tell node %s whether the rule is changed (%s): see that etcd answers"
-                        + " (rotamq cluster status), look at the rules, and repeat if it is not")
+        return ("the change may or may not have taken effect: node %s got no confirmation from etcd (%s); check etcd (rotamq cluster status) and the rules, and repeat it if needed")
                 .formatted(node, reason);
     }
 
@@ -142,10 +141,7 @@ final class ClusterRules {
         @Override
         public void refused(String reason) {
             fail(
-                    ("nothing is changed, for a rule holds on all nodes of the cluster or on none,"
-                                    + " and node %s did not reach etcd (%s): see that etcd answers"
-                                    + " (rotamq cluster status; cluster.etcd.endpoints), and"
-                                    + " repeat")
+                    ("nothing was changed: a rule applies on all nodes of the cluster or on none, and node %s cannot reach etcd (%s); check etcd (rotamq cluster status; cluster.etcd.endpoints) and repeat the change")
                             .formatted(node, reason));
         }
 

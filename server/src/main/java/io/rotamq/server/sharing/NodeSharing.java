@@ -102,18 +102,16 @@ public final class NodeSharing implements Sharing {
                 now.rules(),
                 failure ->
                         LOG.warn(
-                                "The rules of the cluster are not stored here, so that a restart"
-                                        + " begins with older ones until etcd is reached: {}",
+                                "Cannot store the cluster's rules; a restart will use older ones until etcd is reached: {}",
                                 failure));
         persisted = now.rules();
         apply(configured.withRuntimeRules(persisted));
-        LOG.info("{} rules of the cluster hold", persisted.size());
+        LOG.info("Applied {} cluster-wide rules", persisted.size());
     }
 
     private static void logDropped(SharingRule rule) {
         LOG.warn(
-                "Rule for share {} and filter {} holds no longer, for the cluster has other rules:"
-                        + " {}",
+                "Rule for share {} and filter {} was dropped because the cluster does not have it: {}",
                 rule.share().pattern(),
                 rule.filter().pattern(),
                 rule.explicitOptions());
