@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.Luggage;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqtt <- core <- {storage <- replication, cluster} <- server}, and nothing else. */
@@ -136,8 +136,10 @@ class ModulesTest {
                                                 "org.slf4j..",
                                                 "io.netty..")
                                         .or(resideInAnyPackage(ITS_LIBRARIES))
-                                        .or(belongTo(type(SessionSnapshot.class)))))
-                .because("frames and entries are the core's, and only the session snapshot is needed besides")
+                                        .or(belongTo(type(Luggage.class)))))
+                .because(
+                        "frames and entries are the core's, and only a snapshot's items are needed"
+                                + " besides")
                 .check(Production.CLASSES);
     }
 
@@ -234,7 +236,8 @@ class ModulesTest {
                 .areTopLevelClasses()
                 .should()
                 .haveNameMatching(
-                        ".*\\.(Node|Shard|ShardPort|Mailbox|Task|Client|Submissions|package-info)")
+                        ".*\\.(Node|Shard|ShardPort|Mailbox|Task|Client|Submissions|package-info"
+                            + "|NodePort|ShardPublishPort|SharedState|SysStatistics|TaskRunner)")
                 .check(Production.CLASSES);
     }
 

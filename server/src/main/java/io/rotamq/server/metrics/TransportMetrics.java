@@ -19,15 +19,31 @@ public final class TransportMetrics implements MetricsSource {
         count(sink, "refused", "Connections refused at the connection limit", counters.refused());
         count(sink, "bytes_received", "Bytes read", counters.bytesReceived());
         count(sink, "bytes_sent", "Bytes written", counters.bytesSent());
-        count(sink, "forced_closes", "Connections closed with unsent data", counters.forcedCloses());
+        count(
+                sink,
+                "forced_closes",
+                "Connections closed with unsent data",
+                counters.forcedCloses());
         count(sink, "failures", "Errors that closed one connection", counters.containedFailures());
         count(sink, "failed_handshakes", "Failed TLS handshakes", counters.failedHandshakes());
-        count(sink, "refused_upgrades", "HTTP requests without a WebSocket upgrade", counters.refusedUpgrades());
-        count(sink, "broken_frames", "WebSockets closed for an invalid frame", counters.brokenFrames());
+        count(
+                sink,
+                "refused_upgrades",
+                "HTTP requests without a WebSocket upgrade",
+                counters.refusedUpgrades());
+        count(
+                sink,
+                "broken_frames",
+                "WebSockets closed for an invalid frame",
+                counters.brokenFrames());
         count(sink, "moves", "Connections handed to another loop", counters.moves());
         count(sink, "congestion_pauses", "Pauses of reading", counters.congestionPauses());
         count(sink, "tls_reloads", "Certificate reloads", counters.tlsReloads());
-        count(sink, "failed_tls_reloads", "Failed certificate reloads", counters.failedTlsReloads());
+        count(
+                sink,
+                "failed_tls_reloads",
+                "Failed certificate reloads",
+                counters.failedTlsReloads());
     }
 
     private static void count(MetricsSink sink, String name, String help, long value) {

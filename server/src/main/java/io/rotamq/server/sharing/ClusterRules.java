@@ -120,7 +120,9 @@ final class ClusterRules {
     }
 
     private String unknown(String reason) {
-        return ("the change may or may not have taken effect: node %s got no confirmation from etcd (%s); check etcd (rotamq cluster status) and the rules, and repeat it if needed")
+        return ("the change may or may not have taken effect: node %s got no confirmation from etcd"
+                    + " (%s); check etcd (rotamq cluster status) and the rules, and repeat it if"
+                    + " needed")
                 .formatted(node, reason);
     }
 
@@ -141,7 +143,9 @@ final class ClusterRules {
         @Override
         public void refused(String reason) {
             fail(
-                    ("nothing was changed: a rule applies on all nodes of the cluster or on none, and node %s cannot reach etcd (%s); check etcd (rotamq cluster status; cluster.etcd.endpoints) and repeat the change")
+                    ("nothing was changed: a rule applies on all nodes of the cluster or on none,"
+                         + " and node %s cannot reach etcd (%s); check etcd (rotamq cluster status;"
+                         + " cluster.etcd.endpoints) and repeat the change")
                             .formatted(node, reason));
         }
 

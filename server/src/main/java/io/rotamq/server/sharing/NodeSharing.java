@@ -102,7 +102,8 @@ public final class NodeSharing implements Sharing {
                 now.rules(),
                 failure ->
                         LOG.warn(
-                                "Cannot store the cluster's rules; a restart will use older ones until etcd is reached: {}",
+                                "Cannot store the cluster's rules; a restart will use older ones"
+                                        + " until etcd is reached: {}",
                                 failure));
         persisted = now.rules();
         apply(configured.withRuntimeRules(persisted));
@@ -111,7 +112,8 @@ public final class NodeSharing implements Sharing {
 
     private static void logDropped(SharingRule rule) {
         LOG.warn(
-                "Rule for share {} and filter {} was dropped because the cluster does not have it: {}",
+                "Rule for share {} and filter {} was dropped because the cluster does not have it:"
+                        + " {}",
                 rule.share().pattern(),
                 rule.filter().pattern(),
                 rule.explicitOptions());
