@@ -119,7 +119,7 @@ class QosV5Test {
         Received second = client.delivery();
         assertThat(second.packetId()).isEqualTo(first.packetId());
         client.send(AckPacket.pubrec(first.packetId()));
-        client.await(Type.PUBREL, first.packetId());
+        client.expectViolation(0x82);
         client = resume(client);
         Received third = client.delivery();
         assertThat(third.packetId()).isEqualTo(first.packetId());
