@@ -101,7 +101,7 @@ class BacklogQueueOrderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void expiryAndBoundsHoldForAllLines(int shards) {
+    void expiryAndLimitsApplyToAllQueues(int shards) {
         SharedWorld world =
                 new SharedWorld(
                         shards,

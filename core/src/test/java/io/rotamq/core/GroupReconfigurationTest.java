@@ -82,7 +82,7 @@ class GroupReconfigurationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void deliveriesOfAnEarlierTimeByKeyStillHoldTheirKeys(int shards) {
+    void keysStayLockedWhenTheGroupReturnsToKeyShared(int shards) {
         GroupSettings keyed = SharedWorld.settings(StrategyName.KEY_SHARED);
         SharedWorld world = new SharedWorld(shards, keyed);
         TestPeer a = world.member("a", 10);

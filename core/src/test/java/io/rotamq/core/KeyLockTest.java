@@ -67,7 +67,7 @@ class KeyLockTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void qos0IsDoneWhenItIsSentAndKeepsItsPlaceInTheLane(int shards) {
+    void qos0IsDoneWhenItIsSentAndKeepsItsPlaceInTheKeyQueue(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
         TestPeer a = world.member("a", 10);
         world.publish("x", 0, new int[] {1, 2});
@@ -287,7 +287,7 @@ class KeyLockTest {
     }
 
     @Test
-    void dropOldestKeepsTheNewestOfALaneAndTouchesNoOther() {
+    void dropOldestKeepsTheNewestOfAKeyQueueAndTouchesNoOther() {
         SharedWorld world = new SharedWorld(2, bounded(Overflow.DROP_OLDEST));
         TestPeer a = world.member("a", 10);
         world.publish("x", 1, 2, 3, 4, 5);
@@ -302,7 +302,7 @@ class KeyLockTest {
     }
 
     @Test
-    void rejectNewRefusesThePublishersOfAFullLaneAlone() {
+    void rejectNewRefusesThePublishersOfAFullKeyQueueOnly() {
         SharedWorld world = new SharedWorld(2, bounded(Overflow.REJECT_NEW));
         TestPeer a = world.member("a", 10);
         world.publish("x", 1, 2, 3);
@@ -339,7 +339,7 @@ class KeyLockTest {
     }
 
     @Test
-    void slowingOfALaneEndsAfterItsTime() {
+    void backpressureOnAKeyEndsAtItsTimeLimit() {
         SharedWorld world =
                 new SharedWorld(
                         2,

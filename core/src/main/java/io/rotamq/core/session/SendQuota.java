@@ -75,7 +75,7 @@ final class SendQuota {
     void release() {
         assert window.free() < limit : "a credit was returned twice";
         if (window.release()) {
-            session.creditAvailable();
+            session.groups.creditAvailable();
         }
     }
 

@@ -37,13 +37,13 @@ public final class Session implements Recipient, LogSubject {
 
     final SessionPort port;
     final Outbox outbox;
+    final GroupNotifier groups;
 
     private final String clientId;
     private final Routes routes;
     private final SessionMemory memory;
     private final SessionState state;
     private final SessionSubscriptions subscriptions;
-    private final GroupNotifier groups;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean online;
@@ -191,10 +191,7 @@ public final class Session implements Recipient, LogSubject {
         return state.inflight.size();
     }
 
-    /**
-     * Drops expired messages and checks the acknowledgement timeout; true if it must be called
-     * again.
-     */
+    /** Applies message expiry and the acknowledgement timeout; true to be called again. */
     public boolean purge(long now) {
         return outbox.purge(now);
     }
@@ -242,9 +239,7 @@ public final class Session implements Recipient, LogSubject {
         groups.sendDueCreditUpdate();
     }
 
-    /**
-     * The connection has closed and the session remains. Its groups may redispatch its messages.
-     */
+    /** The connection has closed and the session remains; groups may redispatch its messages. */
     public void detach() {
         if (!online) {
             return;
@@ -253,9 +248,7 @@ public final class Session implements Recipient, LogSubject {
         abandon();
     }
 
-    /**
-     * The connection is being taken over by another of the same client, so nothing is redispatched.
-     */
+    /** The same client is taking over the connection, so nothing is redispatched. */
     public void suspend() {
         suspended |= online;
         online = false;
@@ -278,9 +271,7 @@ public final class Session implements Recipient, LogSubject {
         fence.lift();
     }
 
-    /**
-     * After a group's policy has changed, returns what it no longer queues for this offline member.
-     */
+    /** Returns an offline member's messages if its group's new policy does not queue them. */
     public void policyChanged(Member member) {
         if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
             outbox.unfinished.returnOffline(member);
@@ -308,12 +299,8 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /** Removes all subscriptions, and releases the session's memory. */
-    private void releaseResources() {
-        List.copyOf(subscriptions.values())
-                .forEach(
-                        each ->
-                                state.execute(
-                                        new SessionChange.SubscriptionRemoved(each.filter())));
+    void releaseResources() {
+        subscriptionEditor().removeAll();
         if (isDurable()) {
             port.durableSessionEnded();
         }
@@ -333,10 +320,7 @@ public final class Session implements Recipient, LogSubject {
         return subscriptions.plainGrants(message);
     }
 
-    /**
-     * Sets whether groups may queue messages for it while it is offline; they may not during a
-     * migration.
-     */
+    /** Sets whether groups may queue messages for it while offline; not during a migration. */
     void queueWhileOffline(boolean allowed) {
         persistent = allowed;
         groups.refreshRotations();
@@ -372,7 +356,7 @@ public final class Session implements Recipient, LogSubject {
     /** The socket has become writable again. */
     public void writable() {
         outbox.writable();
-        creditAvailable();
+        groups.creditAvailable();
     }
 
     public @Nullable Subscription subscription(SubscriptionFilter filter) {
@@ -387,15 +371,6 @@ public final class Session implements Recipient, LogSubject {
     /** The operations that migrate this session to or from another node. */
     public SessionTransfer transfer() {
         return new SessionTransfer(this, port, outbox, routes::nextGeneration);
-    }
-
-    /** Removes a session that has migrated to another node. */
-    void leaveNode() {
-        state.execute(new SessionChange.Ended());
-        outbox.end();
-        releaseResources();
-        state.erase();
-        port.meter().count(Counter.SESSIONS_MOVED);
     }
 
     /** The operations that rebuild this session from stored or migrated records. */
@@ -416,11 +391,6 @@ public final class Session implements Recipient, LogSubject {
             }
             fence.lift();
         };
-    }
-
-    /** Tells the groups with a backlog that this session has credit again. */
-    void creditAvailable() {
-        groups.creditAvailable();
     }
 
     /** Other nodes were told that the session has no credit, and must be told when it has. */

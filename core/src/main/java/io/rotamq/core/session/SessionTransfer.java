@@ -36,6 +36,7 @@ public final class SessionTransfer {
     private final SessionState state;
     private final SessionSubscriptions subscriptions;
     private final Outbox outbox;
+    private final MigratingDeliveries deliveries;
     private final LongSupplier generations;
 
     /**
@@ -48,6 +49,7 @@ public final class SessionTransfer {
         this.state = session.state();
         this.subscriptions = state.subscriptions;
         this.outbox = outbox;
+        this.deliveries = new MigratingDeliveries(session);
     }
 
     /** The approximate size of its messages. */
@@ -68,7 +70,7 @@ public final class SessionTransfer {
                 .values()
                 .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
         state.inbound.stream().forEach(builder::inbound);
-        outbox.unfinished.addTo(builder);
+        deliveries.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
         SessionSnapshot.History history = known.past(highWaterMarks);
@@ -133,7 +135,7 @@ public final class SessionTransfer {
 
     /** Call before {@link #snapshotAccepted} if it is unknown which snapshot the other node has. */
     public void keepPlainMessages() {
-        outbox.unfinished.excludePlainFromSnapshot();
+        deliveries.excludePlainFromSnapshot();
     }
 
     /** Its QoS 2 messages whose publish is not committed, and would be repeated after a crash. */
@@ -158,41 +160,41 @@ public final class SessionTransfer {
     public QueuedMessages copyQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
-        plain.forEach(each -> addQueued(builder, each));
+        plain.forEach(each -> MigratingDeliveries.addQueued(builder, each));
         return new QueuedMessages(
                 builder.messagesOnly(MigrationState.TRANSFERRED),
-                () -> outbox.unfinished.removeForwarded(plain));
+                () -> deliveries.removeForwarded(plain));
     }
 
     /** Records whether another node may have a copy, and the pending will. */
     public void migrationState(MigrationState migrationState, @Nullable Will will) {
         state.migrationState(migrationState, will);
         if (migrationState == MigrationState.LOCAL) {
-            outbox.unfinished.snapshotRejected();
+            deliveries.snapshotRejected();
         }
     }
 
     /** Notes that a snapshot was sent to another node before the restart. */
     public void markSnapshotSent() {
-        outbox.unfinished.snapshotted();
+        deliveries.markSnapshotted();
     }
 
     /** The other node has the snapshot; later group messages return to their groups. */
     public void snapshotAccepted() {
-        outbox.unfinished.snapshotAccepted();
+        deliveries.snapshotAccepted();
         freeze();
         outbox.unfinished.returnShared();
     }
 
     /** It is unknown whether another node has the snapshot, if one was taken. */
     public void snapshotInDoubt() {
-        outbox.unfinished.snapshotInDoubt();
+        deliveries.snapshotInDoubt();
     }
 
     /** Removes the queued plain messages, for the node that owns the client's session now. */
     public SessionSnapshot takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        outbox.unfinished.movePlainTo(builder);
+        deliveries.movePlainTo(builder);
         return builder.messagesOnly(migrationState);
     }
 
@@ -205,7 +207,11 @@ public final class SessionTransfer {
 
     /** The session now lives on another node, and receives nothing more here. */
     public void removeMigrated() {
-        session.leaveNode();
+        state.execute(new SessionChange.Ended());
+        outbox.end();
+        session.releaseResources();
+        state.erase();
+        port.meter().count(Counter.SESSIONS_MOVED);
     }
 
     /**
@@ -346,26 +352,5 @@ public final class SessionTransfer {
      */
     public void inheritDeduplication(Session before) {
         session.deduplicator = before.deduplicator;
-    }
-
-    /** Adds a delivery that was sent, or may have been. */
-    static void addInFlight(SnapshotBuilder snapshot, InflightDelivery delivery) {
-        snapshot.delivery(
-                delivery.message,
-                SessionRecordWriter.options(delivery.grant, delivery.replayed),
-                SessionRecordWriter.group(delivery.member),
-                delivery.stage == InflightDelivery.Stage.RELEASED
-                        ? DeliveryRecord.Stage.RELEASED
-                        : DeliveryRecord.Stage.PUBLISHED,
-                delivery.packetId);
-    }
-
-    static void addQueued(SnapshotBuilder snapshot, QueuedDelivery queued) {
-        snapshot.delivery(
-                queued.message(),
-                SessionRecordWriter.options(queued.grant(), false),
-                SessionRecordWriter.group(queued.member()),
-                DeliveryRecord.Stage.QUEUED,
-                0);
     }
 }

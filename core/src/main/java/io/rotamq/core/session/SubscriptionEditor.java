@@ -104,4 +104,11 @@ public final class SubscriptionEditor {
         outbox.unfinished.revoke(deniedFilter, deniedTopic);
         fence.lift();
     }
+
+    /** Removes every subscription of a session whose deliveries were already disposed of. */
+    void removeAll() {
+        for (Subscription each : List.copyOf(state.subscriptions.values())) {
+            state.execute(new SessionChange.SubscriptionRemoved(each.filter()));
+        }
+    }
 }

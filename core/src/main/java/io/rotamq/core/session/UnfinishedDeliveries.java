@@ -1,8 +1,6 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.migration.snapshot.SnapshotBuilder;
-import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.session.InflightDelivery.Stage;
@@ -18,8 +16,6 @@ import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Disposes of the deliveries that a session will not complete here, because it disconnects, leaves
- * a group, loses a permission, migrates or ends. They are returned to their groups where QoS
- * allows, and otherwise counted as dropped. Owned by the session's shard.
+ * a group, loses a permission or ends. They are returned to their groups where QoS allows, and
+ * otherwise counted as dropped. Owned by the session's shard.
  */
 final class UnfinishedDeliveries {
     private final Session session;
@@ -43,7 +39,7 @@ final class UnfinishedDeliveries {
     /**
      * The queued deliveries in the latest migration snapshot; null unless another node may have it.
      */
-    private @Nullable Set<QueuedDelivery> snapshotted;
+    @Nullable Set<QueuedDelivery> snapshotted;
 
     UnfinishedDeliveries(Session session, SessionPort port, SessionState state) {
         this.session = session;
@@ -143,7 +139,7 @@ final class UnfinishedDeliveries {
         }
     }
 
-    private List<QueuedDelivery> dequeue(Predicate<QueuedDelivery> which, Disposition disposition) {
+    List<QueuedDelivery> dequeue(Predicate<QueuedDelivery> which, Disposition disposition) {
         return state.execute(SessionCommands.dequeue(state, which, disposition));
     }
 
@@ -220,119 +216,11 @@ final class UnfinishedDeliveries {
         }
     }
 
-    /**
-     * Adds all deliveries to the snapshot, in order. Those that other members have taken are
-     * removed instead, and open offers are cancelled.
-     */
-    void addTo(SnapshotBuilder builder) {
-        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            RedeliveryOffer offer = o.offer;
-            o.offer = null;
-            if (offer == null || offer.reclaim()) {
-                SessionTransfer.addInFlight(builder, o);
-            } else {
-                removeTaken(o);
-            }
-            if (offer != null && o.member != null) {
-                port.requestDispatch(o.member.group());
-            }
-        }
-        queue.forEach(each -> SessionTransfer.addQueued(builder, each));
-        snapshotted();
-    }
-
-    /** Notes that all current deliveries are in a snapshot for another node. */
-    void snapshotted() {
-        snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
-        queue.forEach(snapshotted::add);
-    }
-
-    /** The other node did not accept the snapshot, and the session continues here. */
-    void snapshotRejected() {
-        snapshotted = null;
-    }
-
-    /**
-     * The other node may have an earlier snapshot, so queued plain messages must still be
-     * forwarded.
-     */
-    void excludePlainFromSnapshot() {
-        if (snapshotted != null) {
-            snapshotted.removeIf(queued -> queued.member() == null);
-        }
-    }
-
-    void removeForwarded(List<QueuedDelivery> forwarded) {
-        Set<QueuedDelivery> which = Collections.newSetFromMap(new IdentityHashMap<>());
-        which.addAll(forwarded);
-        dequeue(which::contains, Disposition.DONE);
-    }
-
-    private boolean isInSnapshot(QueuedDelivery queued) {
-        return snapshotted != null && snapshotted.contains(queued);
-    }
-
-    /**
-     * The other node has the snapshot: removes its deliveries without returning or dropping them.
-     */
-    void snapshotAccepted() {
-        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            state.execute(new SessionChange.Finished(o, Disposition.DONE));
-            migrateLock(o.keyLock);
-        }
-        dequeue(this::isInSnapshot, Disposition.DONE).forEach(each -> migrateLock(each.keyLock()));
-        snapshotted = null;
-    }
-
-    /**
-     * It is unknown whether the other node has the snapshot. QoS 1 messages of groups stay, to be
-     * returned, and may be duplicated. No other message is delivered from here [MQTT-4.8.2-5].
-     */
-    void snapshotInDoubt() {
-        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member != null && o.qos == 1) {
-                port.meter().count(Counter.CLUSTER_UNCERTAIN);
-            }
-        }
-        for (QueuedDelivery queued :
-                dequeue(
-                        w -> isInSnapshot(w) && (w.member() == null || w.qos() == 2),
-                        Disposition.DONE)) {
-            Member member = queued.member();
-            if (member == null) {
-                port.meter()
-                        .dropMessage(
-                                DropReason.UNCERTAIN,
-                                session,
-                                queued.message(),
-                                session.clientId());
-            } else {
-                member.drop(DropReason.UNCERTAIN, port.meter(), queued.message());
-                unlock(queued.keyLock());
-            }
-        }
-        port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isInSnapshot).size());
-        snapshotted = null;
-    }
-
-    /** Moves the queued plain messages into a snapshot for the session's new owner. */
-    void movePlainTo(SnapshotBuilder builder) {
-        dequeue(w -> w.member() == null, Disposition.DONE)
-                .forEach(each -> SessionTransfer.addQueued(builder, each));
-    }
-
     /** Returns the messages that groups assigned to the session after its snapshot was taken. */
     void returnShared() {
         Returns returns = new Returns(port);
         returnQueued(_ -> true, returns);
         returns.send();
-    }
-
-    /** The delivery continues on another node, and keeps its key locked. */
-    private void migrateLock(@Nullable KeyLock keyLock) {
-        if (keyLock != null) {
-            port.migrateLock(keyLock);
-        }
     }
 
     /** The session has ended: returns what other members may deliver, and drops the rest. */
@@ -412,7 +300,7 @@ final class UnfinishedDeliveries {
         unlock(delivery.keyLock);
     }
 
-    private void unlock(@Nullable KeyLock keyLock) {
+    void unlock(@Nullable KeyLock keyLock) {
         if (keyLock != null) {
             port.unlock(keyLock);
         }
@@ -431,9 +319,8 @@ final class UnfinishedDeliveries {
         }
 
         void add(Member member, BacklogEntry entry) {
-            if (entry.offer()
-                    == null) { // An offered delivery is counted when it is taken, since the member
-                // may still resume it.
+            // An offered delivery is counted when it is taken: the member may still resume it.
+            if (entry.offer() == null) {
                 member.tally().countRedispatched();
             }
             byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(entry);

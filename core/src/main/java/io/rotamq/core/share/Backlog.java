@@ -262,7 +262,7 @@ final class Backlog {
             // once, so only one lock may remain.
             KeyLock redundant = duplicate.remote ? duplicate : keyLock;
             byIdentity.put(keyLock.identity(), duplicate.remote ? keyLock : duplicate);
-            redundant.ended();
+            redundant.end();
             unlock(redundant);
         }
     }

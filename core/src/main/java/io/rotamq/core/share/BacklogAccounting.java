@@ -56,7 +56,7 @@ final class BacklogAccounting {
     /** Ends a key lock. If another node owns the key queues, that node is told, once. */
     void unlock(KeyLock keyLock) {
         boolean wasLocked = !keyLock.hasEnded();
-        keyLock.ended();
+        keyLock.end();
         Group group = keyLock.group();
         if (wasLocked && !keyLock.remote && group.keyOwnerNode() != null) {
             port.reportUnlocked(group, keyLock.identity());

@@ -28,7 +28,7 @@ public final class ClusterKeyLocks {
         KeyLock before = backlog.find(keyLock.identity());
         if (before != null) {
             // The delivery has migrated here with its session, and replaces the remote lock.
-            before.ended();
+            before.end();
             backlog.unlock(before);
         }
         backlog.assign(keyLock);
@@ -61,7 +61,7 @@ public final class ClusterKeyLocks {
         if (backlog.find(keyLock.identity()) == keyLock) {
             keyLock.remote = true;
         } else {
-            keyLock.ended();
+            keyLock.end();
             backlog.unlock(keyLock);
         }
     }

@@ -3,8 +3,6 @@ package io.rotamq.core.share;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.strategy.ForwardToNode;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
@@ -320,9 +318,9 @@ public final class Group implements LogSubject {
         return ended;
     }
 
+    /** Publishes a new roster. The caller holds the monitor. */
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
     void replaceRoster(Roster next) {
-        assert Thread.holdsLock(this) : "a roster is replaced under the group's monitor";
         if (next != roster) {
             strategy().rosterChanges(roster, next);
             roster = next;
@@ -347,30 +345,5 @@ public final class Group implements LogSubject {
     @Override
     public String toString() {
         return identity;
-    }
-
-    /** See {@link GroupMembers#join}. */
-    public void join(Member member) {
-        members.join(member);
-    }
-
-    /** See {@link GroupMembers#admit}. */
-    public void admit(Member member, long position) {
-        members.admit(member, position);
-    }
-
-    /** See {@link GroupMembers#refresh(Member)}. */
-    public void refresh(Member member) {
-        members.refresh(member);
-    }
-
-    /** See {@link GroupMembers#refresh()}. */
-    public void refresh() {
-        members.refresh();
-    }
-
-    /** See {@link GroupMembers#resubscribe}. */
-    public void resubscribe(Member member, Grant grant, KeyFilter keys) {
-        members.resubscribe(member, grant, keys);
     }
 }

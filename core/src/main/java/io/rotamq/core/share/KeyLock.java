@@ -57,7 +57,7 @@ public final class KeyLock {
         return ended;
     }
 
-    void ended() {
+    void end() {
         ended = true;
         returnedEntry = null;
     }

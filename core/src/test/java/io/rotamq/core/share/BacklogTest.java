@@ -80,7 +80,7 @@ class BacklogTest {
     }
 
     @Test
-    void sacrificesTheOldestOfAllLines() {
+    void evictsFromTheQueueWithTheOldestMessage() {
         Backlog lines = new Backlog(new GroupPolicy(GroupSettings.DEFAULTS, BY_QOS, null));
         add(lines, 2, 5);
         add(lines, 1, 6);
@@ -104,7 +104,7 @@ class BacklogTest {
     }
 
     @Test
-    void servesTheLineWithTheOldestMessageFirstAndForgetsWhatIsHeld() {
+    void dispatchesTheOldestQueueFirstAndSkipsLockedOnes() {
         Backlog lines = new Backlog(new GroupPolicy(GroupSettings.DEFAULTS, BY_QOS, null));
         add(lines, 2, 5);
         add(lines, 1, 6);

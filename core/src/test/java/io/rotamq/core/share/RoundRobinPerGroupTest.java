@@ -44,7 +44,7 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void standsBehindTheChosenMemberAfterAPassOver() {
+    void movesPastTheChosenMemberAfterASkip() {
         join("a", "b", "c");
         recipients.get(0).window.open(0);
         assertThat(chosen(1)).isEqualTo("b");

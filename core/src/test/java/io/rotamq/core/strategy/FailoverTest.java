@@ -12,13 +12,13 @@ class FailoverTest {
     private final StrategyFixture choosing = new StrategyFixture(StrategyName.FAILOVER);
 
     @Test
-    void givesEverythingToTheEldest() {
+    void givesEverythingToTheMostSeniorMember() {
         choosing.join("a", "b", "c");
         assertThat(choosing.next("p", 3) + choosing.next("q", 3)).isEqualTo("aaaaaa");
     }
 
     @Test
-    void failsOverToTheEldestOfTheOthersAndNotBack() {
+    void failsOverToTheMostSeniorOtherMemberAndNotBack() {
         choosing.join("a", "b", "c");
         choosing.disconnect("a");
         assertThat(choosing.next("p", 2)).isEqualTo("bb");
@@ -91,7 +91,7 @@ class FailoverTest {
     }
 
     @Test
-    void hasOneLineForAll() {
+    void usesOneQueueForAllMessages() {
         Message one = choosing.message(1, "p", "t", Publish.NO_PROPERTIES);
         Message other = choosing.message(1, "q", "u", Publish.NO_PROPERTIES);
         assertThat(choosing.strategy.queueKey(one)).isEqualTo(choosing.strategy.queueKey(other));

@@ -10,7 +10,7 @@ class PublisherTest {
     private final Publisher publisher = new Publisher("p");
 
     @Test
-    void keepsABookmarkForEachStrategy() {
+    void keepsACursorForEachStrategy() {
         Strategy one = new RoundRobin();
         Strategy other = new RoundRobin();
         PublisherCursor first = publisher.cursor(one);

@@ -1,0 +1,170 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.migration.snapshot.SnapshotBuilder;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.session.SessionChange.Disposition;
+import io.rotamq.core.share.KeyLock;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.RedeliveryOffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a session's deliveries into a migration snapshot, and disposes of them once it is known
+ * whether the other node has it. A short-lived view, used on the session's shard.
+ */
+final class MigratingDeliveries {
+    private final Session session;
+    private final SessionPort port;
+    private final SessionState state;
+    private final InflightTable inflight;
+    private final SendQueue queue;
+    private final UnfinishedDeliveries unfinished;
+
+    MigratingDeliveries(Session session) {
+        this.session = session;
+        this.port = session.port;
+        this.state = session.state();
+        this.inflight = state.inflight;
+        this.queue = state.queue;
+        this.unfinished = session.outbox.unfinished;
+    }
+
+    /**
+     * Adds all deliveries to the snapshot, in order. Those that other members have taken are
+     * removed instead, and open offers are cancelled.
+     */
+    void addTo(SnapshotBuilder builder) {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            RedeliveryOffer offer = o.offer;
+            o.offer = null;
+            if (offer == null || offer.reclaim()) {
+                addInFlight(builder, o);
+            } else {
+                unfinished.removeTaken(o);
+            }
+            if (offer != null && o.member != null) {
+                port.requestDispatch(o.member.group());
+            }
+        }
+        queue.forEach(each -> addQueued(builder, each));
+        markSnapshotted();
+    }
+
+    /** Notes that all current deliveries are in a snapshot for another node. */
+    void markSnapshotted() {
+        unfinished.snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
+        queue.forEach(unfinished.snapshotted::add);
+    }
+
+    /** The other node did not accept the snapshot, and the session continues here. */
+    void snapshotRejected() {
+        unfinished.snapshotted = null;
+    }
+
+    /**
+     * The other node may have an earlier snapshot, so queued plain messages must still be
+     * forwarded.
+     */
+    void excludePlainFromSnapshot() {
+        if (unfinished.snapshotted != null) {
+            unfinished.snapshotted.removeIf(queued -> queued.member() == null);
+        }
+    }
+
+    void removeForwarded(List<QueuedDelivery> forwarded) {
+        Set<QueuedDelivery> which = Collections.newSetFromMap(new IdentityHashMap<>());
+        which.addAll(forwarded);
+        unfinished.dequeue(which::contains, Disposition.DONE);
+    }
+
+    private boolean isInSnapshot(QueuedDelivery queued) {
+        return unfinished.snapshotted != null && unfinished.snapshotted.contains(queued);
+    }
+
+    /**
+     * The other node has the snapshot: removes its deliveries without returning or dropping them.
+     */
+    void snapshotAccepted() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            state.execute(new SessionChange.Finished(o, Disposition.DONE));
+            migrateLock(o.keyLock);
+        }
+        unfinished
+                .dequeue(this::isInSnapshot, Disposition.DONE)
+                .forEach(each -> migrateLock(each.keyLock()));
+        unfinished.snapshotted = null;
+    }
+
+    /**
+     * It is unknown whether the other node has the snapshot. QoS 1 messages of groups stay, to be
+     * returned, and may be duplicated. No other message is delivered from here [MQTT-4.8.2-5].
+     */
+    void snapshotInDoubt() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member != null && o.qos == 1) {
+                port.meter().count(Counter.CLUSTER_UNCERTAIN);
+            }
+        }
+        for (QueuedDelivery queued :
+                unfinished.dequeue(
+                        w -> isInSnapshot(w) && (w.member() == null || w.qos() == 2),
+                        Disposition.DONE)) {
+            Member member = queued.member();
+            if (member == null) {
+                port.meter()
+                        .dropMessage(
+                                DropReason.UNCERTAIN,
+                                session,
+                                queued.message(),
+                                session.clientId());
+            } else {
+                member.drop(DropReason.UNCERTAIN, port.meter(), queued.message());
+                unfinished.unlock(queued.keyLock());
+            }
+        }
+        port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isInSnapshot).size());
+        unfinished.snapshotted = null;
+    }
+
+    /** Moves the queued plain messages into a snapshot for the session's new owner. */
+    void movePlainTo(SnapshotBuilder builder) {
+        unfinished
+                .dequeue(w -> w.member() == null, Disposition.DONE)
+                .forEach(each -> addQueued(builder, each));
+    }
+
+    /** The delivery continues on another node, and keeps its key locked. */
+    private void migrateLock(@Nullable KeyLock keyLock) {
+        if (keyLock != null) {
+            port.migrateLock(keyLock);
+        }
+    }
+
+    /** Adds a delivery that was sent, or may have been. */
+    private static void addInFlight(SnapshotBuilder snapshot, InflightDelivery delivery) {
+        snapshot.delivery(
+                delivery.message,
+                SessionRecordWriter.options(delivery.grant, delivery.replayed),
+                SessionRecordWriter.group(delivery.member),
+                delivery.stage == InflightDelivery.Stage.RELEASED
+                        ? DeliveryRecord.Stage.RELEASED
+                        : DeliveryRecord.Stage.PUBLISHED,
+                delivery.packetId);
+    }
+
+    static void addQueued(SnapshotBuilder snapshot, QueuedDelivery queued) {
+        snapshot.delivery(
+                queued.message(),
+                SessionRecordWriter.options(queued.grant(), false),
+                SessionRecordWriter.group(queued.member()),
+                DeliveryRecord.Stage.QUEUED,
+                0);
+    }
+}
