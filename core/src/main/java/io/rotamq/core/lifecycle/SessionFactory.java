@@ -2,10 +2,10 @@ package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.session.SessionMemory;
 import io.rotamq.core.session.SessionPort;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;

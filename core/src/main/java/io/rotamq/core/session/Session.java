@@ -6,6 +6,7 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;

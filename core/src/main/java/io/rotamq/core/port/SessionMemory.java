@@ -1,6 +1,5 @@
-package io.rotamq.core.session;
+package io.rotamq.core.port;
 
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ public final class SessionMemory {
     }
 
     /** Whether all sessions together exceed the budget. */
-    boolean isOverBudget() {
+    public boolean isOverBudget() {
         return budget.used() > budget.limit();
     }
 
@@ -77,20 +76,20 @@ public final class SessionMemory {
     /**
      * Whether there is room for a subscription with this filter and {@code extra} further bytes.
      */
-    boolean hasRoomFor(SubscriptionFilter filter, int extra) {
+    public boolean hasRoomFor(SubscriptionFilter filter, int extra) {
         return longFilters + longFilter(filter) <= LONG_FILTERS && hasRoomFor(size(filter) + extra);
     }
 
-    boolean hasRoomFor(long size) {
+    public boolean hasRoomFor(long size) {
         return size == 0 || budget.hasRoomFor(size);
     }
 
-    void add(SubscriptionFilter filter) {
+    public void add(SubscriptionFilter filter) {
         add(size(filter));
         longFilters += longFilter(filter);
     }
 
-    void remove(SubscriptionFilter filter) {
+    public void remove(SubscriptionFilter filter) {
         long size = size(filter);
         bytes -= size;
         longFilters -= longFilter(filter);
@@ -98,12 +97,12 @@ public final class SessionMemory {
     }
 
     /** Charges what a subscription needs in addition to its topic filter. */
-    void add(long size) {
+    public void add(long size) {
         budget.charge(size);
         bytes += size;
     }
 
-    void remove(int size) {
+    public void remove(int size) {
         bytes -= size;
         budget.release(size);
     }
@@ -119,7 +118,7 @@ public final class SessionMemory {
     }
 
     /** Releases everything but the will, which may still be delayed after the session has ended. */
-    void end() {
+    public void end() {
         budget.release(bytes);
         bytes = 0;
     }
