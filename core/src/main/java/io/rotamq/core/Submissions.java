@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.publish.ControlCharacterPolicy;
@@ -52,6 +53,19 @@ public final class Submissions {
                             ControlCharacterPolicy.REASON + ": " + publish.topic(),
                             publish.topic());
             answer.forbidden(ControlCharacterPolicy.REASON);
+            return;
+        }
+        Cluster cluster = node.cluster();
+        String obstacle = cluster == null ? null : cluster.replicated().admissionObstacle();
+        if (obstacle != null) {
+            shard.meter()
+                    .refusePublish(
+                            DropReason.PEER_LOST,
+                            ReasonCode.SERVER_UNAVAILABLE,
+                            SUBJECT,
+                            obstacle,
+                            publish.topic());
+            answer.refused(obstacle);
             return;
         }
         if (publish.topic().hasControlCharacters()) {

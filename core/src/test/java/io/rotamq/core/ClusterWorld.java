@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ public final class ClusterWorld {
 
     /** For the nodes that start from now on. */
     public ClusterSettings cluster = SETTINGS;
+
+    /** What the disks say, for the nodes that start from now on; null if they say nothing. */
+    public Set<String> statefulNodes;
 
     private long now = 1;
     private long processes;
@@ -135,6 +139,9 @@ public final class ClusterWorld {
             node.recover(Store.Progress.NONE);
             rules = earlierRules.getOrDefault(name, List.of());
             rulebook().begin(rules, this::obey);
+            if (statefulNodes != null) {
+                cluster().replicated().completeness().expect(() -> statefulNodes);
+            }
             node.joinCluster();
         }
 

@@ -6,12 +6,17 @@ import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The registry loses its data at any step of a replicated session's migration. */
+/**
+ * The registry loses its data at any step of a replicated session's migration, or while all nodes
+ * are down.
+ */
 class RegistryWipeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int SEEDS =
@@ -22,6 +27,68 @@ class RegistryWipeTest {
         assertThat(LongStream.range(0, SEEDS).mapToObj(RegistryWipeTest::run))
                 .filteredOn(outcome -> !outcome.endsWith("present, [before, after]"))
                 .isEmpty();
+    }
+
+    @Test
+    void nothingIsLostWhenAllNodesRestartInAnyOrder() {
+        assertThat(LongStream.range(0, SEEDS).mapToObj(RegistryWipeTest::restartAll))
+                .filteredOn(outcome -> !outcome.endsWith("present, missing []"))
+                .isEmpty();
+    }
+
+    private static String restartAll(long seed) {
+        Random random = new Random(seed * 7_919);
+        ClusterWorld world = start(seed);
+        ClusterClient first = world.box("n1").client(0, "device");
+        ClusterClient publisher = world.box("n3").client(0, "publisher");
+        world.pass(100);
+        first.subscribe("t", 1);
+        world.pass(100);
+        first.drop();
+        publisher.publish("t", 1, "before");
+        world.pass(100);
+        List<String> acknowledged = new ArrayList<>(List.of("before"));
+        List<ClusterClient> connections =
+                new ArrayList<>(List.of(world.box("n2").client(0, "device")));
+        world.work(random.nextInt(40));
+        List<ClusterWorld.Box> killed = new ArrayList<>(world.boxes());
+        NODES.forEach(world::kill);
+        world.registries.wipe();
+
+        Collections.shuffle(killed, random);
+        for (ClusterWorld.Box box : killed) {
+            // The last one may never come back.
+            boolean adopted = world.boxes().size() == 2 && random.nextBoolean();
+            if (adopted) {
+                world.adopt(box, killed.getFirst().name);
+            } else {
+                world.restart(box.name, box);
+            }
+            for (int turn = random.nextInt(12); turn > 0; turn--) {
+                String node =
+                        world.boxes().get(random.nextInt(adopted ? 2 : world.boxes().size())).name;
+                ClusterClient sender = world.box(node).client(0, "sender" + connections.size());
+                connections.add(world.box(node).client(1, "device"));
+                world.pass(random.nextInt(4) == 0 ? 20_000 : 50);
+                if (isServed(sender)) {
+                    acknowledged.add("m" + connections.size());
+                    sender.publish("t", 1, acknowledged.getLast());
+                    world.settle();
+                }
+            }
+        }
+        world.pass(40_000);
+        connections.add(world.box(killed.getFirst().name).client(0, "device"));
+        world.pass(10_000);
+
+        connections.forEach(each -> acknowledged.removeAll(each.received));
+        boolean present =
+                isServed(connections.getLast())
+                        && connections.stream()
+                                .filter(RegistryWipeTest::isAccepted)
+                                .allMatch(each -> each.connack.sessionPresent());
+        return "seed %d: %s, missing %s"
+                .formatted(seed, present ? "present" : "lost", acknowledged);
     }
 
     private static String run(long seed) {
@@ -62,13 +129,10 @@ class RegistryWipeTest {
         ClusterWorld world =
                 new ClusterWorld(seed, 2, SharedWorld.settings(StrategyName.KEY_SHARED), true);
         world.cluster = new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, true);
+        world.statefulNodes = Set.copyOf(NODES);
         NODES.forEach(world::start);
         world.pass(200);
-        // A wipe is recognised by a lower revision, so this one must be well ahead.
-        for (int i = 0; i < 20; i++) {
-            new ClusterClient(world.box("n3").node, 0, "other").connect(1, 0).drop();
-            world.pass(10);
-        }
+
         return world;
     }
 

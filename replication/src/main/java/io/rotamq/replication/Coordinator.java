@@ -1,6 +1,7 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One pass of the control loop that every node runs: it compares the records in etcd with the local
@@ -31,6 +33,7 @@ final class Coordinator implements ControlLoop.Step {
     private final SlotLeadership slots;
     private final ReplicatedNodeStores stores;
     private final GroupBootstrap bootstrap;
+    private final ClusterFounding founding;
     private final ReplicaHosting hosting;
     private final Map<UUID, GroupLeader> leaders = new HashMap<>();
     private final Map<String, Interval> down = new HashMap<>();
@@ -39,7 +42,7 @@ final class Coordinator implements ControlLoop.Step {
     private final Interval maintenance = new Interval(Duration.ofSeconds(1));
     private boolean diskNearlyFull;
     private volatile String unregistered = "etcd has not answered";
-    private volatile boolean foreign;
+    private volatile @Nullable ClusterConflict conflict;
 
     Coordinator(LocalPeer local, SlotLeadership slots, ReplicatedNodeStores stores)
             throws IOException {
@@ -48,6 +51,7 @@ final class Coordinator implements ControlLoop.Step {
         this.stores = stores;
         address = local.settings().advertise().apply(local.host().port());
         bootstrap = new GroupBootstrap(local);
+        founding = new ClusterFounding(local);
         hosting = new ReplicaHosting(local);
     }
 
@@ -57,15 +61,12 @@ final class Coordinator implements ControlLoop.Step {
 
     /** Why this node is not registered in etcd; empty if it is. Any thread. */
     String unregistered() {
-        return foreign
-                ? local.files().records()
-                        + " belongs to another cluster than the one in etcd: check cluster.prefix"
-                        + " and cluster.etcd.endpoints"
-                : unregistered;
+        return unregistered;
     }
 
-    boolean isForeign() {
-        return foreign;
+    /** Null unless etcd describes another cluster than the local disk does. Any thread. */
+    @Nullable ClusterConflict conflict() {
+        return conflict;
     }
 
     /** Records the removal of a peer; false if etcd did not take it in time. Any thread. */
@@ -119,7 +120,17 @@ final class Coordinator implements ControlLoop.Step {
     private void register() throws IOException {
         ClusterRecords records = local.records();
         records.refresh();
-        foreign = records.isForeign();
+        conflict = records.conflict();
+        if (conflict != null) {
+            unregistered = "etcd describes another cluster than this node's data";
+            stores.fence(unregistered);
+            return;
+        }
+        String waiting = founding.run();
+        if (!waiting.isEmpty()) {
+            unregistered = waiting;
+            return;
+        }
         Set<PeerRecord.Flag> flags =
                 Stream.of(PeerRecord.Flag.values()).filter(this::isSet).collect(Collectors.toSet());
         unregistered =

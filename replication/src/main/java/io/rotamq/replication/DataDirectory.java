@@ -1,8 +1,6 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.replication.placement.ClusterRecords;
-import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
@@ -28,7 +26,7 @@ import java.util.UUID;
  *     replication/id               the Raft peer id
  *     replication/records          the copy of the records in etcd
  *     replication/groups/UUID/     Raft log, snapshot and store of each replica
- *     replication/seeds/N-of-M/    slots from a backup
+ *     replication/seeds/           replicas from a backup; see {@link ReplicaBackup}
  *     replication/superseded/      replicas of groups that were created anew
  *     replication/damaged/GROUP/   the latest replica of a group that had to be rebuilt
  * </pre>
@@ -46,6 +44,8 @@ public final class DataDirectory implements AutoCloseable {
     private final Path root;
     private final FileChannel lock;
     private final String id;
+    private final boolean hadUnreplicatedStore;
+    private final ReplicaBackup backup;
 
     DataDirectory(ReplicationSettings settings) throws IOException {
         this.settings = settings;
@@ -57,22 +57,27 @@ public final class DataDirectory implements AutoCloseable {
             if (settings.replicas() > 1) {
                 DurableFiles.delete(root.resolve(CLEAN_STOP));
             }
+            hadUnreplicatedStore = Files.exists(ownSeed()) || !DurableFiles.list(store).isEmpty();
             collectSeeds();
+            ReplicaBackup seeds = ReplicaBackup.read(root.resolve("seeds"));
+            boolean restored =
+                    !seeds.copies().isEmpty() || Files.exists(ownSeed().resolve(REPLACE));
+            backup = restored ? seeds : ReplicaBackup.NONE;
         } catch (IOException | StoreException e) {
             lock.close();
             throw e;
         }
     }
 
-    private static Path rootOf(Path store) {
+    static Path rootOf(Path store) {
         return store.resolveSibling("replication");
     }
 
-    private static Path seedOf(Path store) {
+    static Path seedOf(Path store) {
         return store.resolveSibling(store.getFileName() + ".seed");
     }
 
-    /** Whether the node of a store has replicas, or restored slots, to look after. */
+    /** Whether the node of a store has replicas, or restored copies of some, to look after. */
     public static boolean hasReplicas(Path store) {
         return Files.exists(rootOf(store).resolve("records"))
                 || Files.exists(store.resolve(Backup.SLOTS));
@@ -107,25 +112,33 @@ public final class DataDirectory implements AutoCloseable {
         DurableFiles.write(root.resolve(CLEAN_STOP), "");
     }
 
-    /** Treats a stopped node's store and slot replicas as a backup, and restores that. */
+    /** Treats a stopped node's store and replicas as a backup, and restores that. */
     public static void restoreFromReplicas(Path store, Path target) {
         Path root = rootOf(store);
         try (FileChannel _ = lock(root)) {
-            Topology topology = ClusterRecords.readCopy(root.resolve("records"));
+
             String id = Files.readString(root.resolve("id")).strip();
             Backup.restore(store, target);
-            for (GroupRecord group : topology.groups().values()) {
-                if (group.name() instanceof GroupName.Slot(int slot)
-                        && group.voters().contains(id)) {
-                    Backup.restore(
-                            replicaStore(root, group.id()),
-                            target.resolve(Backup.SLOTS)
-                                    .resolve(slotFileName(slot, topology.slots())));
-                }
-            }
+            ReplicaBackup.write(
+                    target.resolve(Backup.SLOTS),
+                    root.resolve("records"),
+                    id,
+                    lastWrite(root),
+                    (group, copy) -> {
+                        // One that is being rebuilt is left to another node's backup.
+                        if (Files.exists(replicaStore(root, group.id()))) {
+                            Backup.restore(replicaStore(root, group.id()), copy);
+                        }
+                    });
         } catch (IOException e) {
             throw new StoreException("cannot restore from " + root + ": " + e.getMessage(), e);
         }
+    }
+
+    private static long lastWrite(Path root) throws IOException {
+        return DurableFiles.walk(root.resolve("groups")).stream()
+                .mapToLong(file -> file.toFile().lastModified())
+                .reduce(1, Math::max);
     }
 
     private static Path replicaStore(Path root, UUID group) {
@@ -212,22 +225,14 @@ public final class DataDirectory implements AutoCloseable {
         return seedOf(store);
     }
 
-    Path slotSeed(int slot, int count) {
-        return root.resolve("seeds").resolve(slotFileName(slot, count));
+    /** The replicas that were yet to be restored when this process started. */
+    ReplicaBackup backup() {
+        return backup;
     }
 
-    static String slotFileName(int slot, int count) {
-        return slot + "-of-" + count;
-    }
-
-    /** How many slots the cluster of a restored backup had; 0 if there is none. */
-    int restoredSlotCount() throws IOException {
-        return DurableFiles.list(root.resolve("seeds")).stream()
-                .map(seed -> seed.getFileName().toString())
-                .filter(name -> name.matches("\\d+-of-\\d{1,6}"))
-                .mapToInt(name -> Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)))
-                .findFirst()
-                .orElse(0);
+    /** Tells a node that has run before from one with a new disk, until it has joined a cluster. */
+    boolean hadUnreplicatedStore() {
+        return hadUnreplicatedStore;
     }
 
     long freeBytes() {

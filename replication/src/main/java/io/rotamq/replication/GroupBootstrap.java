@@ -1,6 +1,7 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -41,15 +43,29 @@ final class GroupBootstrap {
     private final Interval quiet = new Interval(Duration.ofMillis(700));
 
     private Set<String> live = Set.of();
-    private int restoredSlots;
 
-    GroupBootstrap(LocalPeer local) throws IOException {
+    /** The restored copies of groups that are not running yet. */
+    private final Map<GroupName, Path> seeds;
+
+    /** Lets the founder of a restored cluster register. */
+    private final Interval founderWait = new Interval(Duration.ofSeconds(15));
+
+    GroupBootstrap(LocalPeer local) {
         this.local = local;
-        restoredSlots = local.files().restoredSlotCount();
+        seeds = new HashMap<>(local.files().backup().copies());
+        if (local.settings().replicas() == 1) {
+            seeds.keySet().removeIf(name -> name instanceof GroupName.NodeStore);
+        }
+        seeds.remove(local.settings().ownStore());
     }
 
     boolean isRestoring() {
-        return restoredSlots > 0;
+        return !seeds.isEmpty()
+                || (hasOwnSeed() && local.leader(local.settings().ownStore()) == null);
+    }
+
+    private boolean hasOwnSeed() {
+        return local.files().backup().exists() && Files.exists(local.files().ownSeed());
     }
 
     void run(boolean slotsWanted) throws IOException {
@@ -58,15 +74,27 @@ final class GroupBootstrap {
             live = topology.live();
             quiet.restart();
         }
-        if (slotsWanted || isRestoring()) {
-            local.records().createSlots(isRestoring() ? restoredSlots : local.settings().slots());
+        int restoredSlots = local.files().backup().slots();
+        if (slotsWanted || restoredSlots > 0) {
+            local.records()
+                    .createSlots(restoredSlots > 0 ? restoredSlots : local.settings().slots());
         }
         ownStore(topology);
         for (GroupName.Slot slot : topology.slotNames()) {
-            create(slot, () -> hasSeed(slot) || createsEmpty(slot, topology));
+            create(
+                    slot,
+                    () -> hasSeed(slot) ? !awaitsFounder(topology) : createsEmpty(slot, topology));
         }
-        if (isRestoring() && topology.slots() > 0) {
-            discardSeeds(topology);
+        for (GroupName name : List.copyOf(seeds.keySet())) {
+            if (name instanceof GroupName.NodeStore(String owner)) {
+                create(
+                        name,
+                        () ->
+                                isFounder()
+                                        || !(awaitsFounder(topology)
+                                                || isRestoring(topology, owner)));
+            }
+            discardSeed(name, topology);
         }
     }
 
@@ -74,7 +102,14 @@ final class GroupBootstrap {
         GroupName name = local.settings().ownStore();
         GroupRecord group = topology.groups().get(name);
         if (local.settings().replicas() > 1) {
-            create(name, () -> true);
+            create(
+                    name,
+                    () ->
+                            hasOwnSeed()
+                                    ? !awaitsFounder(topology)
+                                    : group == null
+                                            || group.isDropped()
+                                            || !mayBeRestored(name, topology));
         } else if (group != null
                 && group.voters().contains(local.id())
                 && local.files().hadCleanStop()) {
@@ -83,18 +118,40 @@ final class GroupBootstrap {
         }
     }
 
+    private boolean isFounder() {
+        ClusterIdentity cluster = local.records().identity();
+        return cluster.isRestored() && cluster.founder().equals(local.settings().node());
+    }
+
+    /** The founder has the newest backup, and the copies in one backup agree with each other. */
+    private boolean awaitsFounder(Topology topology) {
+        ClusterIdentity cluster = local.records().identity();
+        if (!cluster.isRestored() || isFounder()) {
+            return false;
+        }
+        return topology.peers().containsKey(cluster.founder())
+                ? isRestoring(topology, cluster.founder())
+                : !founderWait.hasElapsed();
+    }
+
+    private static boolean isRestoring(Topology topology, String node) {
+        PeerRecord peer = topology.peers().get(node);
+        return peer != null && topology.reports(peer.id(), PeerRecord.Flag.RESTORING);
+    }
+
+    private boolean mayBeRestored(GroupName name, Topology topology) {
+        return isRestoring()
+                || live.stream().anyMatch(peer -> topology.reports(peer, PeerRecord.Flag.RESTORING))
+                || !topology.missingDisks(name).isEmpty();
+    }
+
     private boolean createsEmpty(GroupName slot, Topology topology) {
-        boolean restoring =
-                isRestoring()
-                        || live.stream()
-                                .anyMatch(
-                                        peer -> topology.reports(peer, PeerRecord.Flag.RESTORING));
+
         Optional<String> creator =
                 Stream.concat(local.records().placement().of(slot).stream(), live.stream().sorted())
                         .filter(live::contains)
                         .findFirst();
-        return !restoring
-                && topology.missingDisks(slot).isEmpty()
+        return !mayBeRestored(slot, topology)
                 && quiet.hasElapsed()
                 && creator.equals(Optional.of(local.id()));
     }
@@ -117,11 +174,12 @@ final class GroupBootstrap {
     }
 
     private GroupRecord propose(GroupName name, @Nullable GroupRecord lost) {
+        if (hasSeed(name) || (name.equals(local.settings().ownStore()) && hasOwnSeed())) {
+            LOG.info("Restoring {} from this node's backup", name);
+            return GroupRecord.restoring(name, local.id());
+        }
         if (lost != null && lost.isEstablished() && !lost.isDropped()) {
-            LOG.error(
-                    "All replicas of {} were wiped or removed: it starts again empty, or from a"
-                            + " restored backup",
-                    name);
+            LOG.error("All replicas of {} were wiped or removed: it starts again empty", name);
         }
         return GroupRecord.proposed(name, local.id());
     }
@@ -131,7 +189,8 @@ final class GroupBootstrap {
         if (!group.equals(proposals.get(group.name()))) {
             return false;
         }
-        if (!(group.name() instanceof GroupName.Slot slot) || !hasSeed(slot)) {
+        Path seed = seeds.get(group.name());
+        if (seed == null || !hasSeed(group.name())) {
             return true;
         }
         CompletableFuture<?> seeding =
@@ -139,43 +198,35 @@ final class GroupBootstrap {
                         group.id(),
                         _ ->
                                 CompletableFuture.runAsync(
-                                        () -> seed(slot, replica),
+                                        () -> seed(seed, replica),
                                         Thread.ofPlatform().name("rotamq-seeding").daemon()
                                                 ::start));
         if (seeding.isCompletedExceptionally()) {
             throw new StoreException(
-                    "cannot restore " + slot + ": " + seeding.exceptionNow().getMessage());
+                    "cannot restore " + group.name() + ": " + seeding.exceptionNow().getMessage());
         }
         return seeding.isDone();
     }
 
-    private void seed(GroupName.Slot slot, Replica replica) {
+    private void seed(Path seed, Replica replica) {
         try (GroupWriter writer =
                 replica.openWriter(StorePhase.SEEDING, GroupWriter.Lifetime.UNTIL_FENCED)) {
-            Seeding.run(local.files().secondaryStorage(seedOf(slot)), writer);
+            Seeding.run(local.files().secondaryStorage(seed), writer);
         }
     }
 
-    private boolean hasSeed(GroupName.Slot slot) {
-        return isRestoring() && Files.exists(seedOf(slot));
+    /** Keys map to other slots in a cluster with another number of them. */
+    private boolean hasSeed(GroupName name) {
+        return seeds.containsKey(name)
+                && (name instanceof GroupName.NodeStore
+                        || local.files().backup().slots() == local.topology().slots());
     }
 
-    private Path seedOf(GroupName.Slot slot) {
-        return local.files().slotSeed(slot.number(), local.topology().slots());
-    }
-
-    /** A slot that is running is at least as new as the backup. */
-    private void discardSeeds(Topology topology) throws IOException {
-        List<GroupName.Slot> running =
-                topology.slotNames().stream().filter(slot -> local.leader(slot) != null).toList();
-        for (GroupName.Slot slot : running) {
-            if (hasSeed(slot)) {
-                LOG.info("{} is running: deleting its restored copy", slot);
-                DurableFiles.delete(seedOf(slot));
-            }
-        }
-        if (running.size() == topology.slots()) {
-            restoredSlots = 0;
+    /** A group that is running may have been written to since the backup. */
+    private void discardSeed(GroupName name, Topology topology) throws IOException {
+        if (local.leader(name) != null || (topology.slots() > 0 && !hasSeed(name))) {
+            LOG.info("{} is running: deleting its restored copy", name);
+            DurableFiles.delete(Objects.requireNonNull(seeds.remove(name)));
         }
     }
 }

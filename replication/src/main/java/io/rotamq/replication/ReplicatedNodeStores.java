@@ -3,6 +3,7 @@ package io.rotamq.replication;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.NodeStores;
+import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.raft.GroupWriter;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,14 @@ final class ReplicatedNodeStores implements NodeStores {
             new Interval(FORMATION_WAIT).await(() -> local.isFormed(name));
         }
         Path seed = local.files().ownSeed();
+        if (replica.phase() != StorePhase.SEEDING
+                && isRestoredByAnother(replica)
+                && Files.exists(seed)) {
+            LOG.warn(
+                    "Another node's backup has restored this node's store already: deleting this"
+                            + " node's restored copy");
+            DurableFiles.delete(seed);
+        }
         boolean seeds = Files.exists(seed) || replica.phase() == StorePhase.SEEDING;
         if (seeds && replica.phase() == StorePhase.ACTIVE) {
             Path consent = seed.resolve(DataDirectory.REPLACE);
@@ -84,6 +94,22 @@ final class ReplicatedNodeStores implements NodeStores {
         own = writer;
         new Interval(REPORT_WAIT).await(() -> isRecoverable(local.settings().node()));
         return writer.store();
+    }
+
+    /** Its sessions may have been adopted since, so a second restore would duplicate them. */
+    private boolean isRestoredByAnother(Replica replica) {
+        ClusterIdentity cluster = local.records().identity();
+        return cluster.isRestored()
+                && cluster.restoredFrom().equals(local.files().backup().records().identity().id())
+                && !local.records().hasReplacedDisk()
+                && replica.hasBeenWritten();
+    }
+
+    /** Fails all stores, so that nothing more is acknowledged or changed. */
+    void fence(String reason) {
+        Stream.concat(Stream.ofNullable(own), adopted.values().stream())
+                .forEach(writer -> writer.end(reason));
+        fenced.complete(true);
     }
 
     boolean isOwnStoreClosedInOrder() {

@@ -1,11 +1,12 @@
 package io.rotamq.replication;
 
+import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
-import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
 import io.rotamq.replication.raft.RaftHost;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,7 +55,9 @@ public final class Replication implements AutoCloseable {
         DataDirectory files = new DataDirectory(settings);
         try {
             ControlLoop loop = new ControlLoop();
-            ClusterRecords records = new ClusterRecords(registry, files.records(), loop::wake);
+            ClusterRecords records =
+                    new ClusterRecords(
+                            registry, files.records(), files.backup().records(), loop::wake);
             RaftHost host =
                     new RaftHost(
                             files.id(),
@@ -89,33 +93,54 @@ public final class Replication implements AutoCloseable {
                             .await(
                                     () ->
                                             cancelled
-                                                    || coordinator.isForeign()
+                                                    || coordinator.conflict() != null
                                                     || (coordinator.unregistered().isEmpty()
                                                             && local.ledReplica(name) != null));
-            if (coordinator.isForeign()) {
-                throw new IOException(coordinator.unregistered());
-            }
+            checkCluster();
             RocksDbStore store = ready ? stores.tryOpenOwn() : null;
             if (store != null) {
                 return store;
             }
-            GroupRecord group = local.topology().groups().get(name);
-            LOG.warn(
-                    "Waiting for a majority of this node's store, whose replicas are on {}: {}",
-                    group == null
-                            ? List.of()
-                            : group.voters().stream().map(PeerRecord::nodeOf).sorted().toList(),
-                    reasonForWaiting(name));
+
+            LOG.warn("{}", StartupAdvice.waiting(local, coordinator.unregistered(), problem()));
         }
         throw new IOException("stopped while waiting for a majority");
     }
 
-    private String reasonForWaiting(GroupName store) {
-        String problem = problem();
-        String leader = local.leader(store);
-        return problem.isEmpty() && leader != null && !leader.equals(local.id())
-                ? PeerRecord.nodeOf(leader) + " has yet to transfer its leadership"
-                : problem;
+    /**
+     * For a node whose own store is not replicated: waits briefly until etcd has accepted its data.
+     *
+     * @throws ClusterConflictException if etcd describes another cluster
+     */
+    public void awaitCluster() throws ClusterConflictException {
+        new Interval(PROGRESS)
+                .await(
+                        () ->
+                                coordinator.conflict() != null
+                                        || coordinator.unregistered().isEmpty());
+        checkCluster();
+    }
+
+    private void checkCluster() throws ClusterConflictException {
+        ClusterConflict conflict = coordinator.conflict();
+        if (conflict != null) {
+            throw new ClusterConflictException(conflict, StartupAdvice.conflict(local, conflict));
+        }
+    }
+
+    /** The id of the cluster that this node's data belongs to; empty until it has joined one. */
+    public String clusterId() {
+        return local.records().identity().id();
+    }
+
+    /** The nodes whose replicated stores may hold sessions. */
+    public Set<String> statefulNodes() {
+        return local.topology().statefulNodes();
+    }
+
+    /** Fails this node's store, as if another node had adopted it. */
+    public void fence(String reason) {
+        stores.fence(reason);
     }
 
     public void cancelOpening() {
@@ -141,7 +166,7 @@ public final class Replication implements AutoCloseable {
                         loop.failure(),
                         ReplicaProblems.describe(local),
                         listed(
-                                "slots wait for a replaced disk (put it back, restore a backup, or"
+                                "data waits for a replaced disk (put it back, restore a backup, or"
                                         + " run rotamq cluster remove NODE --old-disk) of ",
                                 topology.missingDisks().stream()
                                         .map(PeerRecord::nodeOf)
@@ -174,7 +199,7 @@ public final class Replication implements AutoCloseable {
     }
 
     /**
-     * Gives up a node's replaced disks, so that the slots that only they held start again empty.
+     * Gives up a node's replaced disks, so that the groups that only they held start again empty.
      */
     public Removal removeOldDisks(String node) {
         List<String> disks =
@@ -182,29 +207,41 @@ public final class Replication implements AutoCloseable {
                         .filter(disk -> PeerRecord.nodeOf(disk).equals(node))
                         .toList();
         if (disks.isEmpty()) {
-            return new Removal.Refused("no slot is waiting for an old disk of " + node);
+            return new Removal.Refused("nothing is waiting for an old disk of " + node);
         }
         return disks.stream().allMatch(disk -> coordinator.remove(disk, true))
                 ? new Removal.Accepted()
                 : new Removal.Unavailable();
     }
 
-    /** Adds this node's slot replicas, led or not, to a backup of its store. */
+    /**
+     * Adds this node's replicas of slots and other nodes' stores, led or not, to a backup of its
+     * store.
+     */
     public void backupSlots(Path backup) {
+        if (clusterId().isEmpty()) {
+            return;
+        }
         Interval catchUp = new Interval(Duration.ofSeconds(5));
-        Topology topology = local.topology();
-        for (GroupName.Slot slot : topology.slotNames()) {
-            Replica replica = local.replica(slot);
-            if (replica != null && replica.configuration().voters().contains(local.id())) {
-                // A follower learns of a commit after the publisher, or after an election.
-                long received = replica.lastIndex();
-                catchUp.await(() -> replica.appliedIndex() >= received);
-                replica.backup(
-                        backup.resolve(Backup.SLOTS)
-                                .resolve(
-                                        DataDirectory.slotFileName(
-                                                slot.number(), topology.slots())));
-            }
+        try {
+            ReplicaBackup.write(
+                    backup.resolve(Backup.SLOTS),
+                    local.files().records(),
+                    local.id(),
+                    System.currentTimeMillis(),
+                    (group, target) -> {
+                        Replica replica = local.host().replica(group.id());
+                        if (replica != null
+                                && replica.configuration().voters().contains(local.id())) {
+                            // A follower learns of a commit after the publisher, or after an
+                            // election.
+                            long received = replica.lastIndex();
+                            catchUp.await(() -> replica.appliedIndex() >= received);
+                            replica.backup(target);
+                        }
+                    });
+        } catch (IOException e) {
+            throw new StoreException("cannot back up to " + backup + ": " + e.getMessage(), e);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.function.IntFunction;
  * @param rebuildDelay how long a node may be down before its replicas move
  * @param advertise gives the {@code host:port} for other nodes from the bound port
  * @param storage of the node's own store; all other files go beside its directory
+ * @param bootstrapWait how long a node without data waits for others before it creates a cluster
  */
 public record ReplicationSettings(
         String node,
@@ -22,7 +23,21 @@ public record ReplicationSettings(
         Duration rebuildDelay,
         RaftEndpoint endpoint,
         IntFunction<String> advertise,
-        StorageSettings storage) {
+        StorageSettings storage,
+        Duration bootstrapWait) {
+
+    /** Creates a cluster in an empty etcd without waiting for other nodes. */
+    public ReplicationSettings(
+            String node,
+            int replicas,
+            int slots,
+            Duration rebuildDelay,
+            RaftEndpoint endpoint,
+            IntFunction<String> advertise,
+            StorageSettings storage) {
+        this(node, replicas, slots, rebuildDelay, endpoint, advertise, storage, Duration.ZERO);
+    }
+
     GroupName ownStore() {
         return new GroupName.NodeStore(node);
     }

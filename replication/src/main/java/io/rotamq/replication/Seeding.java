@@ -34,7 +34,7 @@ final class Seeding {
         return Stream.of(Store.Kind.values()).allMatch(kind -> isEmpty(store, kind));
     }
 
-    private static boolean isEmpty(Store store, Store.Kind kind) {
+    static boolean isEmpty(Store store, Store.Kind kind) {
         CompletableFuture<Boolean> empty = new CompletableFuture<>();
         store.read(
                 kind,

@@ -42,14 +42,20 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
 
     private final Configuration configuration;
     private final Node adopter;
+    private final ClusterMembership host;
     private final Cluster cluster;
     private final Ports ports;
     private final NodeSharing sharing;
 
     private AdoptionWiring(
-            Configuration configuration, Node adopter, Ports ports, NodeSharing sharing) {
+            Configuration configuration,
+            Node adopter,
+            ClusterMembership host,
+            Ports ports,
+            NodeSharing sharing) {
         this.configuration = configuration;
         this.adopter = adopter;
+        this.host = host;
         this.cluster = Objects.requireNonNull(adopter.cluster());
         this.ports = ports;
         this.sharing = sharing;
@@ -66,7 +72,7 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
         if (stores == null) {
             return null;
         }
-        AdoptionWiring wiring = new AdoptionWiring(configuration, node, ports, sharing);
+        AdoptionWiring wiring = new AdoptionWiring(configuration, node, membership, ports, sharing);
         Adoptions adoptions =
                 new Adoptions(
                         wiring,
@@ -129,7 +135,7 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             running.streams.openAdopted(Objects.requireNonNull(own.store()));
             node.recover(new RecoveryProgress());
             loops.start(node);
-            membership.join(node);
+            membership.join(node, host::statefulNodes);
             return running;
         } catch (RuntimeException e) {
             running.close();

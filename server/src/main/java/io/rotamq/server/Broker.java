@@ -9,7 +9,6 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
@@ -22,6 +21,7 @@ import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
+import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
 import io.rotamq.server.sharing.NodeSharing;
@@ -54,6 +54,9 @@ public final class Broker implements RunningBroker {
 
     /** The timeout of each step of a graceful stop. */
     private static final Duration STEP = Duration.ofSeconds(5);
+
+    /** After this a node listens although it refuses clients, so that an operator can reach it. */
+    private static final Duration ADOPTION_WAIT = Duration.ofSeconds(15);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -165,10 +168,11 @@ public final class Broker implements RunningBroker {
             broker.awaitRecoveryTasks();
 
             if (membership != null) {
-                membership.join(node);
-                broker.awaitRoutes();
+                membership.join(node, membership::statefulNodes);
+
                 broker.adoptions =
                         AdoptionWiring.watch(configuration, membership, node, ports, sharing);
+                broker.awaitRoutes(); // which may take an adoption
             }
             broker.streamLifecycle.start(configuration.streams());
             broker.listen(configuration, sharing, streams);
@@ -213,9 +217,9 @@ public final class Broker implements RunningBroker {
 
     @Override
     public void onFenced(Runnable action) {
-        NodeStores stores = membership == null ? null : membership.nodeStores();
-        if (stores != null) {
-            stores.onFenced(action);
+        ClusterReplication replication = membership == null ? null : membership.replication();
+        if (replication != null) {
+            replication.onFenced(action);
         }
     }
 
@@ -341,9 +345,12 @@ public final class Broker implements RunningBroker {
     private void awaitRoutes() {
         Cluster cluster = Objects.requireNonNull(node.cluster());
         long begun = System.nanoTime();
-        while (!cluster.hasSnapshot()) {
-            if (System.nanoTime() - begun > STEP.toNanos()) {
-                LOG.warn("etcd has not listed the other nodes yet: no client gets in until it has");
+        while (!cluster.isViewComplete()) {
+            String obstacle = cluster.replicated().admissionObstacle();
+            if (System.nanoTime() - begun > (obstacle == null ? STEP : ADOPTION_WAIT).toNanos()) {
+                LOG.warn(
+                        "No client gets in yet: {}",
+                        obstacle == null ? "etcd has not listed the other nodes" : obstacle);
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());

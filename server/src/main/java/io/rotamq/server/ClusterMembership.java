@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,24 +91,26 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
             throw new StartException("cluster.etcd: " + e.getMessage(), e);
         }
         String advertised = settings.link().advertise();
+        String address =
+                AdvertisedAddress.of(
+                        advertised.isEmpty()
+                                ? settings.link().host() + ":" + link.port()
+                                : advertised,
+                        link.port(),
+                        AdvertisedAddress.localAddresses());
+        ClusterReplication replication =
+                configuration.storage().enabled() ? replication(settings, address) : null;
         ClusterPorts ports =
                 new ClusterPorts(
                         settings.node(),
                         incarnation,
-                        AdvertisedAddress.of(
-                                advertised.isEmpty()
-                                        ? settings.link().host() + ":" + link.port()
-                                        : advertised,
-                                link.port(),
-                                AdvertisedAddress.localAddresses()),
+                        address,
                         software,
-                        registry,
+                        replication == null ? registry : replication.guard(registry),
                         link,
                         core(settings));
         ClusterMembership membership = new ClusterMembership(registry, link, ports);
-        if (configuration.storage().enabled()) {
-            membership.replication = replication(settings, ports.address());
-        }
+        membership.replication = replication;
         return membership;
     }
 
@@ -116,7 +119,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         String linkHost = linkAddress.substring(0, linkAddress.lastIndexOf(':'));
         return new ClusterReplication(
                 settings,
-                etcd(settings, settings.prefix() + "raft/"),
+                etcd(settings, settings.prefix() + ClusterReplication.PREFIX),
                 port ->
                         configured.isEmpty()
                                 ? linkHost + ":" + port
@@ -184,7 +187,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         if (nodeStores() == null && ports.adopter().isEmpty()) {
             return store;
         }
-        Fencing fencing = new Fencing(store, registry);
+        Fencing fencing = new Fencing(store, ports.registry());
         ports = ports.replicated(fencing.registry(), ports.adopter());
         return fencing.store();
     }
@@ -243,10 +246,16 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     /** Joins the cluster with this node. */
-    void join(Node joining) {
+    void join(Node joining, Supplier<Set<String>> statefulNodes) {
         node = joining;
         Objects.requireNonNull(joining.cluster())
                 .onSlotsExhausted(ClusterMembership::warnOverPeerLimit);
+        if (ports.settings().replicated()) {
+            Objects.requireNonNull(joining.cluster())
+                    .replicated()
+                    .completeness()
+                    .expect(statefulNodes);
+        }
         joining.joinCluster();
     }
 
@@ -257,6 +266,18 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     private static String peerLimitProblem(List<String> peers) {
         return "plain subscribers at %s get nothing that is published here (groups do): more than %d other nodes"
                 .formatted(String.join(", ", peers), Cluster.MAXIMUM_PEERS);
+    }
+
+    /** The nodes whose replicated stores may hold sessions. */
+    Set<String> statefulNodes() {
+        return replication == null ? Set.of() : replication.statefulNodes();
+    }
+
+    @Override
+    public Optional<String> admissionObstacle() {
+        return Optional.ofNullable(node)
+                .map(Node::cluster)
+                .map(cluster -> cluster.replicated().admissionObstacle());
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class BrokerProcess implements AutoCloseable {
     private static final List<String> DEFAULTS =
             List.of(
                     "node.shards=2",
+                    "cluster.bootstrap-wait=0s",
                     "mqtt.port=0",
                     "websocket.enabled=false",
                     "admin.enabled=false",

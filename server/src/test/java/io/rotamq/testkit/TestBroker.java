@@ -44,6 +44,7 @@ public final class TestBroker implements AutoCloseable {
     /** Two shards, whatever the machine has, so that what goes between shards is tried. */
     private static final String[] HARMLESS = {
         "node.shards=2",
+        "cluster.bootstrap-wait=0s",
         "storage.enabled=false",
         "mqtt.port=0",
         "tls.port=0",

@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import org.rocksdb.RocksDBException;
 
 /** Creates and restores backups. A backup is itself a store and can be opened directly. */
 public final class Backup {
-    /** The directory in a cluster node's backup that holds one backup per stream slot. */
+    /** The directory in a cluster node's backup that holds its replicas of other stores. */
     public static final String SLOTS = "slots";
 
     private Backup() {}
@@ -51,9 +52,13 @@ public final class Backup {
                 Files.copy(file, files.resolve(file.getFileName()));
             }
             syncAll(files);
-            if (Files.isDirectory(backup.resolve(SLOTS))) {
-                for (Path slot : list(backup.resolve(SLOTS))) {
-                    restore(slot, target.resolve(SLOTS).resolve(slot.getFileName()));
+            for (Path part : DurableFiles.list(backup.resolve(SLOTS))) {
+                Path copy =
+                        Files.createDirectories(target.resolve(SLOTS)).resolve(part.getFileName());
+                if (Files.isDirectory(part)) {
+                    restore(part, copy);
+                } else {
+                    DurableFiles.write(copy, Files.readString(part));
                 }
             }
             Files.copy(

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,12 @@ public final class Cluster {
         return membership;
     }
 
+    /** A test, for the first shard, of whether the routes, members and streams are registered. */
+    public BooleanSupplier confirmation() {
+        BooleanSupplier announced = announcer.confirmation();
+        return () -> announced.getAsBoolean() && watcher.streamListener.isRestored();
+    }
+
     public ReplicatedNodes replicated() {
         return replicated;
     }
@@ -178,9 +185,9 @@ public final class Cluster {
         return membership.isLive(name);
     }
 
-    /** Whether the registry's first snapshot has been applied. */
-    public boolean hasSnapshot() {
-        return membership.hasSnapshot();
+    /** See {@link Membership#isComplete}. */
+    public boolean isViewComplete() {
+        return membership.isComplete();
     }
 
     /** As {@link Membership#isOutdated}. */
@@ -227,12 +234,12 @@ public final class Cluster {
     }
 
     /**
-     * @deprecated use {@link #hasSnapshot}
+     * @deprecated use {@link #isViewComplete}
      */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester") // kept only so that released modules link
     public boolean hasHeard() {
-        return hasSnapshot();
+        return isViewComplete();
     }
 
     /**
@@ -276,8 +283,9 @@ public final class Cluster {
         if (membership.isLeaving()) {
             sendLeaving();
         }
+        watcher.checkCompleteness();
         announcer.tick(now);
-        index.tick(now, !membership.hasSnapshot() || isOutdated());
+        index.tick(now, !membership.isComplete() || isOutdated());
         watcher.ruleListener.tick(now);
         peers.all().forEach(peer -> peer.retryAnswers(ports.link()));
         peers.all().forEach(remoteRoutes::resume);
@@ -349,7 +357,7 @@ public final class Cluster {
     /** Receives the owner records of sessions, on the registry's thread. */
     public interface OwnerListener {
         /** Replaces all records that were reported before. */
-        void snapshot(List<Registry.Entry> owners, long revision);
+        void snapshot(List<Registry.Entry> owners, long revision, boolean wiped);
 
         void changed(Registry.Change change, long revision);
 
@@ -367,6 +375,11 @@ public final class Cluster {
         default void snapshot(List<Registry.Entry> records, long revision) {}
 
         default void changed(List<Registry.Change> changes, long revision) {}
+
+        /** Whether the registry has all that this node must write back; on the first shard. */
+        default boolean isRestored() {
+            return true;
+        }
 
         /** Periodic work, on the first shard; called for the rule listener only. */
         default void tick(long now) {}

@@ -225,7 +225,7 @@ public final class ClusterShard {
 
     public void tick(long now) {
         deliveries.tick(now);
-        plainForwarder.tick(now, cluster.hasSnapshot());
+        plainForwarder.tick(now, cluster.isViewComplete());
         remoteAcks.tick(now);
         receiver.retryUnstorable();
         keyQueues.tick(now);

@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.adoption.RegistryCompleteness;
+import io.rotamq.core.adoption.RegistryCompleteness.Level;
 import io.rotamq.core.cluster.Cluster.OwnerListener;
 import io.rotamq.core.cluster.Cluster.RecordListener;
 import io.rotamq.core.cluster.membership.Membership;
@@ -25,6 +27,8 @@ final class RegistryWatcher implements Registry.Watcher {
     private final Membership membership;
     private final MembershipIndex index;
     private final RegistryAnnouncer announcer;
+    private volatile boolean hasSnapshot;
+    private volatile boolean applying;
 
     // Set before the watch starts.
     @Nullable OwnerListener ownerListener;
@@ -41,7 +45,9 @@ final class RegistryWatcher implements Registry.Watcher {
     @Override
     public void snapshot(List<Entry> entries, long revision) {
         membership.outdated(null);
-        boolean wiped = revision < membership.revision();
+        applying = true;
+        // Other nodes may have refilled the registry beyond its old revision.
+        boolean wiped = completeness().snapshot(entries) || revision < membership.revision();
         index.snapshot(entries, wiped);
         if (wiped) {
             cluster.onEveryShard(ClusterShard::registryWiped);
@@ -64,11 +70,32 @@ final class RegistryWatcher implements Registry.Watcher {
         }
         announcer.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
         if (ownerListener != null) {
-            ownerListener.snapshot(owners, revision);
+            boolean missedWipe =
+                    !hasSnapshot
+                            && completeness().isEnabled()
+                            && completeness().own() != Level.COMPLETE;
+            ownerListener.snapshot(owners, revision, wiped || missedWipe);
         }
         ruleListener.snapshot(rules, revision);
-        membership.snapshotApplied();
+        hasSnapshot = true;
+        applying = false;
+        checkCompleteness();
         cluster.reassignKeyQueues(false);
+    }
+
+    private RegistryCompleteness completeness() {
+        return cluster.replicated().completeness();
+    }
+
+    /** Any thread, since the disks' list of nodes changes too. */
+    void checkCompleteness() {
+        if (!membership.isComplete()
+                && hasSnapshot
+                && completeness().below(Level.COMPLETE).isEmpty()
+                && !applying) {
+            membership.markComplete();
+            cluster.reassignKeyQueues(false);
+        }
     }
 
     private static boolean isRuleKey(@Nullable RegistryKey key) {
@@ -101,6 +128,9 @@ final class RegistryWatcher implements Registry.Watcher {
         if (!rules.isEmpty()) {
             ruleListener.changed(rules, revision);
         }
+        // Last, because a marker vouches for the records before it.
+        changes.forEach(completeness()::changed);
+        checkCompleteness();
     }
 
     @Override

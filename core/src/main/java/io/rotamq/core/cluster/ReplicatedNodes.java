@@ -1,6 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.adoption.InDoubtDeliveries;
+import io.rotamq.core.adoption.RegistryCompleteness;
 import io.rotamq.core.adoption.Retirement;
 import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.cluster.membership.LocalNode;
@@ -36,6 +37,7 @@ public final class ReplicatedNodes {
     private final RegistryAnnouncer announcer;
     private final Receipts receipts = new Receipts();
     private final InDoubtDeliveries inDoubt;
+    private final RegistryCompleteness completeness;
     private final Retirement retirement;
     private BiConsumer<String, String> fetchRequests = (_, _) -> {};
     private volatile Set<String> recoveringGroups = Set.of();
@@ -46,6 +48,8 @@ public final class ReplicatedNodes {
         this.node = node;
         this.peers = peers;
         this.announcer = announcer;
+        this.completeness =
+                new RegistryCompleteness(cluster.ports().node(), cluster.ports().registry());
         this.inDoubt = new InDoubtDeliveries(cluster.channels());
         this.retirement =
                 new Retirement(
@@ -59,6 +63,29 @@ public final class ReplicatedNodes {
     /** Null unless this node is replicated. */
     public @Nullable Receipts receipts() {
         return cluster.settings().replicated() ? receipts : null;
+    }
+
+    public RegistryCompleteness completeness() {
+        return completeness;
+    }
+
+    /**
+     * Why this node takes no client or publish yet; null if it does. A publish might be for
+     * sessions that the registry does not describe, and a client might own one.
+     */
+    public @Nullable String admissionObstacle() {
+        if (cluster.membership().isComplete() || !completeness.isEnabled()) {
+            return null;
+        }
+        List<String> awaited = completeness.below(RegistryCompleteness.Level.COMPLETE);
+        return "waiting for the sessions of "
+                + (awaited.isEmpty() ? "the other nodes" : String.join(", ", awaited));
+    }
+
+    /** Whether every replicated store is in use, and has its records back in the registry. */
+    public boolean areAllRegistered() {
+        return lost().isEmpty()
+                && completeness.below(RegistryCompleteness.Level.IN_DOUBT).isEmpty();
     }
 
     public InDoubtDeliveries inDoubt() {
@@ -123,7 +150,7 @@ public final class ReplicatedNodes {
 
     boolean isRecovering(String group) {
         return cluster.settings().replicated()
-                && (!membership.hasSnapshot() || recoveringGroups.contains(group));
+                && (!membership.isComplete() || recoveringGroups.contains(group));
     }
 
     /** The last step of a shard's handover; true once the process may exit. */
@@ -141,7 +168,7 @@ public final class ReplicatedNodes {
 
     /** On the first shard. */
     void tick(long now, @Nullable MessageStore messageStore) {
-        inDoubt.tick(name -> membership.hasSnapshot() && !contains(name));
+        inDoubt.tick(name -> membership.isComplete() && !contains(name));
         if (messageStore != null && cluster.settings().replicated()) {
             boolean healthy =
                     !cluster.isOutdated()

@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.adoption.RegistryCompleteness;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterShard;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes session frames and ownership changes to their shards, and holds the migration state that
@@ -32,6 +34,9 @@ public final class MigrationRouter {
     final FetchRequests fetchRequests = new FetchRequests();
     final OrphanedSessions orphans;
     private final List<SessionMigration> shards = new ArrayList<>();
+
+    /** Confined to the registry's thread. */
+    private @Nullable RecordRestoration restoration;
 
     /** The parts of one shard that migration works with. */
     public record Participant(
@@ -144,11 +149,29 @@ public final class MigrationRouter {
 
     /** A lost node restores its records only when it is adopted. */
     private void forgetUnrestored(MigrationLoop loop, int wipe, boolean waited) {
-        boolean whole = cluster.replicated().lost().isEmpty();
+        boolean whole = cluster.replicated().areAllRegistered();
         if (whole && waited) {
             owners.forgetUnrestored(wipe);
         } else {
             loop.schedule(cluster.settings().peerWait(), () -> forgetUnrestored(loop, wipe, whole));
+        }
+    }
+
+    private void restoreMarker() {
+        if (restoration != null) {
+            restoration.cancel();
+        }
+        RegistryCompleteness completeness = cluster.replicated().completeness();
+        if (completeness.isEnabled() && completeness.own() != RegistryCompleteness.Level.COMPLETE) {
+            RecordRestoration next =
+                    new RecordRestoration(completeness, shards.size(), cluster.confirmation());
+            restoration = next;
+            onEveryShard(
+                    shard ->
+                            next.follow(
+                                    shards.indexOf(shard),
+                                    shard,
+                                    shard.reconciler.replicatedClients()));
         }
     }
 
@@ -226,6 +249,7 @@ public final class MigrationRouter {
                 onShard(0, shard -> forgetUnrestored(shard.loop, wipe, false));
             }
             onEveryShard(shard -> shard.reconciler.reviewAll(wiped));
+            restoreMarker();
             orphans.review();
         }
     }

@@ -65,6 +65,7 @@ final class OwnedSessions implements ClusterSessions {
         return ownership != null
                 && !ownership.isLost()
                 && !isAcquiring(clientId)
+                && router.cluster.replicated().admissionObstacle() == null
                 && owner != null
                 && owner.node().equals(router.peers.self());
     }
@@ -81,6 +82,12 @@ final class OwnedSessions implements ClusterSessions {
             @Nullable Will will,
             boolean cleanStart,
             AcquireCallback callback) {
+        // Refused at once: a waiting client would delay the session's record, which others await.
+        String obstacle = router.cluster.replicated().admissionObstacle();
+        if (obstacle != null) {
+            acquisitions.refuse(clientId, obstacle + ": connect again", callback);
+            return;
+        }
         FetchMode mode = cleanStart ? FetchMode.CLEAN : FetchMode.ALL;
         acquisitions.acquire(clientId, router.owners.record(expiry, will), mode, callback);
     }

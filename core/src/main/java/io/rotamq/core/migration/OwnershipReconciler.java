@@ -5,7 +5,9 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.Registry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +53,9 @@ final class OwnershipReconciler {
      * gets time to restore it; after that, the first frozen copy to claim it wins.
      */
     private void interruptMigration(SessionEntry entry) {
-        if (entry.isSuperseded() || entry.migrationState() == MigrationState.OFFERED) {
+        if (!isRestored(entry.clientId())
+                || entry.isSuperseded()
+                || entry.migrationState() == MigrationState.OFFERED) {
             owned.markWiped(entry.clientId());
         }
         if (entry.migrationState() == MigrationState.OFFERED) {
@@ -62,7 +66,7 @@ final class OwnershipReconciler {
 
     private void awaitRestoredRecord(SessionEntry entry, boolean waited) {
         String clientId = entry.clientId();
-        boolean whole = router.cluster.replicated().lost().isEmpty();
+        boolean whole = router.cluster.replicated().areAllRegistered();
         if (!isCurrent(entry)
                 || entry.migrationState() != MigrationState.OFFERED
                 || isRestored(clientId)) {
@@ -76,6 +80,19 @@ final class OwnershipReconciler {
                     2 * router.cluster.settings().takeoverWait(),
                     () -> awaitRestoredRecord(entry, whole));
         }
+    }
+
+    /** Whether a session of this shard is missing from the registry. */
+    boolean lacksRecord(String clientId) {
+        return sessions.find(clientId) != null && !isRestored(clientId);
+    }
+
+    /** A new list of the clients whose sessions survive this process. */
+    List<String> replicatedClients() {
+        return sessions.all().stream()
+                .filter(router::isReplicated)
+                .map(SessionEntry::clientId)
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private boolean isRestored(String clientId) {

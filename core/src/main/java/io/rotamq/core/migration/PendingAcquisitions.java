@@ -114,6 +114,14 @@ final class PendingAcquisitions {
         return peers.isReplicated(SessionOwners.of(record, 0));
     }
 
+    /** Turns a client away without an attempt. */
+    void refuse(String clientId, String reason, AcquireCallback callback) {
+        callback.refused(reason);
+        if (!has(clientId)) {
+            outcome.refused(clientId);
+        }
+    }
+
     boolean isWaiting(String clientId) {
         Attempt attempt = attempts.get(clientId);
         return attempt != null && attempt.waiting;

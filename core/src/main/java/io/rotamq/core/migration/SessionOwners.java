@@ -45,9 +45,6 @@ final class SessionOwners implements OwnerListener {
     /** Actions that wait for the first snapshot; guarded by this. */
     private final List<Runnable> early = new ArrayList<>();
 
-    /** The latest reported revision. Confined to the registry's thread. */
-    private long latest;
-
     private final AtomicInteger wipes = new AtomicInteger();
     private final boolean replicated;
 
@@ -335,9 +332,7 @@ final class SessionOwners implements OwnerListener {
     }
 
     @Override
-    public void snapshot(List<Entry> owners, long revision) {
-        boolean wiped = revision < latest;
-        latest = revision;
+    public void snapshot(List<Entry> owners, long revision, boolean wiped) {
         if (wiped) {
             wipes.incrementAndGet();
             // Replicated sessions still exist, and must not be replaced before their nodes say so.
@@ -364,7 +359,7 @@ final class SessionOwners implements OwnerListener {
     @Override
     public void changed(Registry.Change change, long revision) {
         String clientId = clientId(change.key());
-        latest = revision;
+
         switch (change) {
             case Registry.Change.Written(Entry entry) -> {
                 Known now = of(entry);

@@ -197,7 +197,10 @@ public final class BacklogRecovery {
     }
 
     private void placeOrphans(long now) {
-        if (orphans.isEmpty() || cluster == null || cluster.isOutdated()) {
+        if (orphans.isEmpty()
+                || cluster == null
+                || cluster.membership().isOutdated()
+                || !cluster.membership().isComplete()) {
             return;
         }
         if (deadline == Long.MAX_VALUE) {

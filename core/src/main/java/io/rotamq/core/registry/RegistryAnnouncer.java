@@ -9,8 +9,10 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
     public static final String PERSISTENT_ROUTE = "persistent=1";
+
+    /** Set in a store's record by releases that write a {@link RegistryKey.OfMarker}. */
+    public static final String WRITES_MARKER = "marker";
 
     private static final long RETRY_MILLIS = 1_000;
 
@@ -69,7 +75,10 @@ public final class RegistryAnnouncer implements Announcer {
             storeRecord.leased = false;
             set(
                     storeRecord,
-                    new RecordFields().with("incarnation", record.incarnation()).toString());
+                    new RecordFields()
+                            .with("incarnation", record.incarnation())
+                            .with(WRITES_MARKER, 1)
+                            .toString());
         }
         registration = recordFor(new RegistryKey.OfNode(node));
         set(registration, record.toString());
@@ -112,6 +121,17 @@ public final class RegistryAnnouncer implements Announcer {
     /** The number of records that the registry has not confirmed. */
     public synchronized int unconfirmed() {
         return (int) records.values().stream().filter(announced -> !announced.confirmed).count();
+    }
+
+    /** A test for whether the registry has confirmed every record that is unconfirmed now. */
+    public synchronized BooleanSupplier confirmation() {
+        Deque<AnnouncedRecord> pending = new ArrayDeque<>(records.values());
+        return () -> areConfirmed(pending);
+    }
+
+    private synchronized boolean areConfirmed(Deque<AnnouncedRecord> pending) {
+        pending.removeIf(announced -> announced.confirmed || announced.value == null);
+        return pending.isEmpty();
     }
 
     public synchronized int size() {

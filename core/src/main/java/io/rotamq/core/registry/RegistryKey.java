@@ -15,6 +15,9 @@ public sealed interface RegistryKey {
     /** A node's replicated store has state that it has not handed over; not leased. */
     record OfStore(String node) implements RegistryKey {}
 
+    /** The registry has had all records of a node's replicated store; never removed. */
+    record OfMarker(String node) implements RegistryKey {}
+
     /** A node has plain subscribers for a filter; leased unless their sessions are replicated. */
     record OfRoute(String node, String filter) implements RegistryKey {}
 
@@ -38,6 +41,7 @@ public sealed interface RegistryKey {
             case OfMember(String node, String group, String clientId) ->
                     "m" + SEPARATOR + node + SEPARATOR + group + SEPARATOR + clientId;
             case OfStore(String node) -> "d" + SEPARATOR + node;
+            case OfMarker(String node) -> "a" + SEPARATOR + node;
             case OfOwner(String clientId) -> "s" + SEPARATOR + clientId;
             case OfRule(String share, String filter) ->
                     "c" + SEPARATOR + share + SEPARATOR + filter;
@@ -53,6 +57,7 @@ public sealed interface RegistryKey {
             case "r3" -> new OfRoute(parts[1], parts[2]);
             case "m4" -> new OfMember(parts[1], parts[2], parts[3]);
             case "d2" -> new OfStore(parts[1]);
+            case "a2" -> new OfMarker(parts[1]);
             case "s2" -> new OfOwner(parts[1]);
             case "c3" -> new OfRule(parts[1], parts[2]);
             case "c1" -> new OfRules();

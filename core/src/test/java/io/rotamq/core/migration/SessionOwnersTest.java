@@ -29,7 +29,7 @@ class SessionOwnersTest {
     void aLateSuccessDoesNotRestoreARecordThatASnapshotLacks() {
         Registry.Answer first = write();
         Registry.Answer second = write();
-        owners.snapshot(List.of(), 6);
+        owners.snapshot(List.of(), 6, false);
         first.failed("timeout");
         second.written(5);
         assertThat(owners.owner("c")).isNull();

@@ -1,16 +1,19 @@
 package io.rotamq.replication.placement;
 
+import static io.rotamq.replication.placement.RecordSet.GROUP;
+import static io.rotamq.replication.placement.RecordSet.LIVE;
+import static io.rotamq.replication.placement.RecordSet.PEER;
+import static io.rotamq.replication.placement.RecordSet.REMOVED;
+import static io.rotamq.replication.placement.RecordSet.SLOTS;
+
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the topology. A write is an attempt, based on the topology of the last {@link
@@ -18,20 +21,25 @@ import java.util.stream.Collectors;
  * the rest belongs to the coordinator's thread.
  */
 public final class ClusterRecords {
-    private static final String SLOTS = "slots";
-    private static final String PEER = "peer/";
-    private static final String LIVE = "live/";
-    private static final String REMOVED = "removed/";
-    private static final String GROUP = "group/";
+    private static final String CANDIDATE = "candidate/";
 
     private final RecordMirror mirror;
     private final String process = UUID.randomUUID().toString();
     private volatile Placement placement;
+    private volatile ClusterIdentity identity;
+    private volatile boolean replacedDisk;
 
     /** Starts from the local copy in {@code file}; {@code wake} runs when a refresh is due. */
-    public ClusterRecords(Registry registry, Path file, Runnable wake) throws IOException {
-        mirror = new RecordMirror(registry, file, wake);
+    public ClusterRecords(Registry registry, Path file, RecordSet backup, Runnable wake)
+            throws IOException {
+        mirror = new RecordMirror(registry, file, backup, wake);
         placement = new Placement(read());
+        identity = mirror.local().identity();
+    }
+
+    /** Of the local disk's cluster; its id is empty until the node has joined one. Any thread. */
+    public ClusterIdentity identity() {
+        return identity;
     }
 
     public Placement placement() {
@@ -44,65 +52,71 @@ public final class ClusterRecords {
 
     public void refresh() throws IOException {
         if (mirror.refresh()) {
+            identity = mirror.local().identity();
             placement = new Placement(read());
         }
     }
 
-    /** The topology in the local copy of a stopped node. */
-    public static Topology readCopy(Path file) throws IOException {
-        return parse(RecordMirror.load(file), _ -> false);
-    }
-
     private Topology read() {
-        return parse(mirror.records(), peer -> peer.id().equals(leaseHolder(peer.node())));
-    }
-
-    private static Map<String, RecordFields> under(String prefix, Map<String, String> records) {
-        Map<String, RecordFields> found = new TreeMap<>();
-        records.forEach(
-                (key, value) -> {
-                    if (key.startsWith(prefix)) {
-                        found.put(key.substring(prefix.length()), RecordFields.parse(value));
-                    }
-                });
-        return found;
-    }
-
-    private static Topology parse(Map<String, String> records, Predicate<PeerRecord> isLive) {
-        Map<String, PeerRecord> peers = new TreeMap<>();
-        under(PEER, records).forEach((node, facts) -> peers.put(node, PeerRecord.of(facts)));
-        Set<String> live =
-                peers.values().stream()
-                        .filter(isLive)
-                        .map(PeerRecord::id)
-                        .collect(Collectors.toSet());
-        Map<GroupName, GroupRecord> groups = new LinkedHashMap<>();
-        under(GROUP, records)
-                .forEach(
-                        (text, facts) -> {
-                            GroupName name = GroupName.parse(text);
-                            if (name != null) {
-                                groups.put(name, GroupRecord.of(name, facts));
-                            }
-                        });
-        int slots =
-                (int) under(SLOTS, records).getOrDefault("", new RecordFields()).number("count", 0);
-        Map<String, RecordFields> removed = under(REMOVED, records);
-        Set<String> abandoned =
-                removed.entrySet().stream()
-                        .filter(peer -> peer.getValue().number("abandoned", 0) == 1)
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toSet());
-        return new Topology(slots, peers, live, removed.keySet(), abandoned, groups);
+        return mirror.local().topology(peer -> peer.id().equals(leaseHolder(peer.node())));
     }
 
     private String leaseHolder(String node) {
         return RecordFields.parse(mirror.remoteValue(LIVE + node)).text("id", "");
     }
 
-    /** Whether etcd describes another cluster than the local disk does. */
-    public boolean isForeign() {
-        return mirror.isForeign();
+    /** Null unless etcd describes another cluster than the local disk does. */
+    public @Nullable ClusterConflict conflict() {
+        if (!mirror.isForeign()) {
+            return null;
+        }
+        if (mirror.isSuperseded()) {
+            return new ClusterConflict.Superseded();
+        }
+        return mirror.supersedesRemote()
+                ? new ClusterConflict.Supersedes(mirror.remote().identity())
+                : new ClusterConflict.Unrelated();
+    }
+
+    /** Whether neither this node nor etcd has a cluster's identity. */
+    public boolean needsFounder() {
+        return mirror.hasAnswered()
+                && identity.id().isEmpty()
+                && mirror.remoteValue(ClusterIdentity.KEY).isEmpty();
+    }
+
+    /** Whether etcd shows no sign of a node that is writing its records back. */
+    public boolean isEtcdEmpty() {
+        return mirror.remoteIdentity().isEmpty() && mirror.remote().under(PEER).isEmpty();
+    }
+
+    /**
+     * Offers this node as the founder of a cluster.
+     *
+     * @param backupTime of the backup that it was restored from; 0 if there is none
+     * @return the backup times of all candidates, by node
+     */
+    public Map<String, Long> candidates(String node, long backupTime) {
+        mirror.lease(
+                CANDIDATE + node,
+                new RecordFields().with("backup", backupTime).with("process", process).toString());
+        Map<String, Long> all = new TreeMap<>();
+        mirror.remote()
+                .under(CANDIDATE)
+                .forEach((name, fields) -> all.put(name, fields.number("backup", 0)));
+        return all;
+    }
+
+    /** Takes the next step in creating a cluster; false if another node has begun. */
+    public boolean found(RecordSet initial) {
+        mirror.publish(initial);
+        return mirror.remoteIdentity().isEmpty()
+                || mirror.remoteIdentity().equals(initial.identity().id());
+    }
+
+    /** Whether this process has replaced the record of an earlier disk of its node. Any thread. */
+    public boolean hasReplacedDisk() {
+        return replacedDisk;
     }
 
     /**
@@ -112,7 +126,9 @@ public final class ClusterRecords {
      */
     public String register(PeerRecord self) {
         if (!mirror.isCurrent()) {
-            return "etcd has not answered";
+            return mirror.hasAnswered()
+                    ? "etcd has no cluster records yet"
+                    : "etcd has not answered";
         }
         String holder = leaseHolder(self.node());
         if (!holder.isEmpty() && !holder.equals(self.id())) {
@@ -122,17 +138,20 @@ public final class ClusterRecords {
         if (!lease.equals(mirror.remoteValue(LIVE + self.node()))) {
             mirror.lease(LIVE + self.node(), lease);
         } else if (!self.equals(topology().peer(self.id()))) {
+            if (topology().isRetired(self.id())) {
+                replacedDisk = true;
+            }
             update(self);
         }
         return topology().live().contains(self.id()) ? "" : "the node is registering in etcd";
     }
 
     public void update(PeerRecord peer) {
-        mirror.update(PEER + peer.node(), peer.facts());
+        mirror.update(PEER + peer.node(), peer.fields());
     }
 
     public void update(GroupRecord group) {
-        mirror.update(GROUP + group.name(), group.facts());
+        mirror.update(GROUP + group.name(), group.fields());
     }
 
     public long version(PeerRecord peer) {

@@ -47,6 +47,36 @@ public record GroupRecord(
                 Set.of());
     }
 
+    /** A group whose content is in a backup only, which the node is expected to restore. */
+    public static GroupRecord inBackup(GroupName name, String node) {
+        return new GroupRecord(
+                name,
+                UUID.randomUUID(),
+                1,
+                "",
+                0,
+                Set.of(PeerRecord.backupId(node)),
+                Set.of(),
+                "",
+                true,
+                Set.of());
+    }
+
+    /** As {@link #proposed}, from a backup: if its creator dies, no node may create it empty. */
+    public static GroupRecord restoring(GroupName name, String creator) {
+        return new GroupRecord(
+                name,
+                UUID.randomUUID(),
+                0,
+                creator,
+                0,
+                Set.of(creator),
+                Set.of(),
+                "",
+                true,
+                Set.of());
+    }
+
     public boolean isEstablished() {
         return term > 0;
     }
@@ -98,7 +128,7 @@ public record GroupRecord(
                 Set.of());
     }
 
-    RecordFields facts() {
+    RecordFields fields() {
         return new RecordFields()
                 .with("id", id.toString())
                 .with("term", term)
@@ -111,18 +141,18 @@ public record GroupRecord(
                 .with("lagging", String.join(" ", new TreeSet<>(lagging)));
     }
 
-    static GroupRecord of(GroupName name, RecordFields facts) {
+    static GroupRecord of(GroupName name, RecordFields fields) {
         return new GroupRecord(
                 name,
-                UUID.fromString(facts.text("id", "")),
-                facts.number("term", 0),
-                facts.text("leader", ""),
-                facts.number("index", 0),
-                words(facts.text("voters", "")),
-                words(facts.text("joining", "")),
-                facts.text("adding", ""),
-                facts.number("recoverable", 0) == 1,
-                words(facts.text("lagging", "")));
+                UUID.fromString(fields.text("id", "")),
+                fields.number("term", 0),
+                fields.text("leader", ""),
+                fields.number("index", 0),
+                words(fields.text("voters", "")),
+                words(fields.text("joining", "")),
+                fields.text("adding", ""),
+                fields.number("recoverable", 0) == 1,
+                words(fields.text("lagging", "")));
     }
 
     private static Set<String> words(String text) {

@@ -18,7 +18,7 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
     public enum Flag {
         LEADS_SLOTS,
         LEADS_NODE_STORES,
-        /** Started from a backup, so no slot may be created empty. */
+        /** Started from a backup, so no group may be created empty. */
         RESTORING,
         DISK_NEARLY_FULL,
         /** Down for longer than the rebuild delay; set by another node. */
@@ -27,6 +27,15 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
 
     public static String newId(String node) {
         return node + "_" + UUID.randomUUID();
+    }
+
+    /** Stands for a node's backup where a peer is expected. */
+    static String backupId(String node) {
+        return node + "_backup";
+    }
+
+    static boolean isBackup(String id) {
+        return id.equals(backupId(nodeOf(id)));
     }
 
     public static String nodeOf(String id) {
@@ -45,7 +54,7 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
         return has(group instanceof GroupName.Slot ? Flag.LEADS_SLOTS : Flag.LEADS_NODE_STORES);
     }
 
-    RecordFields facts() {
+    RecordFields fields() {
         return new RecordFields()
                 .with("id", id)
                 .with("address", address)
@@ -55,12 +64,12 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
                         flags.stream().map(Flag::name).sorted().collect(Collectors.joining(" ")));
     }
 
-    static PeerRecord of(RecordFields facts) {
-        List<String> names = List.of(facts.text("flags", "").split(" ", -1));
+    static PeerRecord of(RecordFields fields) {
+        List<String> names = List.of(fields.text("flags", "").split(" ", -1));
         return new PeerRecord(
-                facts.text("id", ""),
-                facts.text("address", ""),
-                (int) facts.number("replicas", 1),
+                fields.text("id", ""),
+                fields.text("address", ""),
+                (int) fields.number("replicas", 1),
                 Stream.of(Flag.values())
                         .filter(flag -> names.contains(flag.name()))
                         .collect(Collectors.toSet()));

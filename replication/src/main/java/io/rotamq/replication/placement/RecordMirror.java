@@ -4,7 +4,6 @@ import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -23,10 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Versioned records in etcd, with a copy on the local disk. Records are never deleted, and one that
  * etcd has lost or rolled back is written again: a forgotten group would be bootstrapped a second
  * time. Used by one thread, which never waits for etcd.
+ *
+ * <p>An empty etcd is filled in three steps: a leased claim that names the cluster, the records,
+ * and last the cluster's identity. So no node acts on some of the records, or mixes two clusters'.
  */
 final class RecordMirror {
-    private static final String CLUSTER = "cluster";
-    private static final String VERSION = "version";
+    private static final String CLUSTER = ClusterIdentity.KEY;
+    private static final String CLAIM = "claim";
 
     private final Registry registry;
     private final Path file;
@@ -34,30 +35,19 @@ final class RecordMirror {
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final Set<String> writing = ConcurrentHashMap.newKeySet();
     private final Map<String, String> known;
+    private final RecordSet backup;
     private final Map<String, Registry.Entry> remote = new HashMap<>();
     private boolean current;
     private boolean unsaved;
 
-    RecordMirror(Registry registry, Path file, Runnable wake) throws IOException {
+    /** A node restored from a {@code backup} joins no cluster that the backup supersedes. */
+    RecordMirror(Registry registry, Path file, RecordSet backup, Runnable wake) throws IOException {
         this.registry = registry;
         this.file = file;
         this.wake = wake;
-        known = load(file);
+        this.backup = backup;
+        known = new TreeMap<>(RecordSet.read(file).values());
         registry.watch(new Changes());
-    }
-
-    static Map<String, String> load(Path file) throws IOException {
-        Map<String, String> known = new TreeMap<>();
-        if (Files.exists(file)) {
-            for (String line : Files.readAllLines(file)) {
-                String[] parts = line.split(" ", 2);
-                if (parts.length < 2 || versionOf(parts[1]) == 0) {
-                    throw new IOException(file + " is damaged");
-                }
-                known.put(parts[0], parts[1]);
-            }
-        }
-        return known;
     }
 
     /** Takes in etcd's changes; true if there were any. */
@@ -67,69 +57,103 @@ final class RecordMirror {
             event.run();
             changed = true;
         }
-        if (changed && !isForeign()) {
+        if (changed && isOwnOrJoinable()) {
             remote.values().forEach(this::merge);
         }
         if (unsaved) {
-            DurableFiles.write(
-                    file,
-                    known.entrySet().stream()
-                            .map(record -> record.getKey() + " " + record.getValue() + "\n")
-                            .collect(Collectors.joining()));
+            DurableFiles.write(file, local().text());
             unsaved = false;
         }
-        if (current && !isForeign()) {
-            repair();
+        if (current && known.containsKey(CLUSTER) && !isForeign()) {
+            publish(local());
         }
         return changed;
     }
 
     private void merge(Registry.Entry entry) {
         if (!entry.value().equals(known.get(entry.key()))
-                && versionOf(entry.value()) >= Math.max(1, version(entry.key()))) {
+                && RecordSet.versionOf(entry.value()) >= Math.max(1, version(entry.key()))) {
             known.put(entry.key(), entry.value());
             unsaved = true;
         }
     }
 
-    private void repair() {
-        known.forEach(
-                (key, value) -> {
-                    if (!value.equals(remoteValue(key))) {
-                        compareAndSet(key, value, false);
-                    }
-                });
-        if (!known.containsKey(CLUSTER)) {
-            compareAndSet(
-                    CLUSTER,
-                    new RecordFields()
-                            .with("id", UUID.randomUUID().toString())
-                            .with(VERSION, 1)
-                            .toString(),
-                    false);
+    private boolean isOwnOrJoinable() {
+        return (remote.containsKey(CLUSTER)
+                        || (known.containsKey(CLUSTER) && remote.containsKey(CLAIM)))
+                && !isForeign();
+    }
+
+    /** Takes the next step towards an etcd that holds these records, unless it is another's. */
+    void publish(RecordSet records) {
+        String identity = records.values().getOrDefault(CLUSTER, "");
+        if (remoteIdentity().isEmpty()) {
+            // Without a version, so that the claim is not copied to disks.
+            compareAndSet(CLAIM, records.identity().fields().toString(), true);
+        } else if (remoteIdentity().equals(records.identity().id())) {
+            List<Map.Entry<String, String>> missing =
+                    records.values().entrySet().stream()
+                            .filter(
+                                    record ->
+                                            !record.getKey().equals(CLUSTER)
+                                                    && !record.getValue()
+                                                            .equals(remoteValue(record.getKey())))
+                            .toList();
+            missing.forEach(record -> compareAndSet(record.getKey(), record.getValue(), false));
+            if (missing.isEmpty() && !remote.containsKey(CLUSTER)) {
+                compareAndSet(CLUSTER, identity, false);
+            }
         }
+    }
+
+    /** The id of the cluster that etcd holds or is being filled with; empty if there is none. */
+    String remoteIdentity() {
+        return ClusterIdentity.parse(remoteValue(remote.containsKey(CLUSTER) ? CLUSTER : CLAIM))
+                .id();
     }
 
     /** Whether etcd describes another cluster than the local disk does. */
     boolean isForeign() {
-        String local = known.get(CLUSTER);
-        return local != null && remote.containsKey(CLUSTER) && !local.equals(remoteValue(CLUSTER));
+        if (!known.containsKey(CLUSTER)) {
+            return backup.supersedes(remote());
+        }
+        return isSuperseded()
+                || !(remoteIdentity().isEmpty()
+                        || remoteIdentity().equals(local().identity().id()));
+    }
+
+    /** Whether nodes of an older cluster have told the local disk's to give way. */
+    boolean isSuperseded() {
+        return known.containsKey(CLUSTER)
+                && local().identity().id().equals(remoteValue(ClusterIdentity.SUPERSEDED_KEY));
+    }
+
+    /** Whether the cluster in etcd must give way to the one on the local disk or in its backup. */
+    boolean supersedesRemote() {
+        return !isSuperseded()
+                && (known.containsKey(CLUSTER) ? local() : backup).supersedes(remote());
+    }
+
+    boolean hasAnswered() {
+        return current;
     }
 
     boolean isCurrent() {
         return current && remote.containsKey(CLUSTER) && !isForeign();
     }
 
-    Map<String, String> records() {
-        return Collections.unmodifiableMap(known);
+    RecordSet local() {
+        return new RecordSet(Collections.unmodifiableMap(known));
+    }
+
+    RecordSet remote() {
+        return new RecordSet(
+                remote.values().stream()
+                        .collect(Collectors.toMap(Registry.Entry::key, Registry.Entry::value)));
     }
 
     long version(String key) {
-        return versionOf(known.getOrDefault(key, ""));
-    }
-
-    private static long versionOf(String value) {
-        return RecordFields.parse(value).number(VERSION, 0);
+        return RecordSet.versionOf(known.getOrDefault(key, ""));
     }
 
     /** What etcd holds; empty if nothing. */
@@ -141,13 +165,13 @@ final class RecordMirror {
     /** Tries to replace the version that the last refresh showed; a later one shows the outcome. */
     void update(String key, RecordFields value) {
         if (isCurrent()) {
-            compareAndSet(key, value.with(VERSION, version(key) + 1).toString(), false);
+            compareAndSet(key, value.with(RecordSet.VERSION, version(key) + 1).toString(), false);
         }
     }
 
     /** As {@link #update} for a value that ends with this node's lease and is not mirrored. */
     void lease(String key, String value) {
-        if (isCurrent()) {
+        if (current && !value.equals(remoteValue(key))) {
             compareAndSet(key, value, true);
         }
     }

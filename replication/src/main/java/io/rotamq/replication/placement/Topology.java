@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,9 @@ public record Topology(
     /** Whether a peer is not expected back. */
     public boolean isRetired(String id) {
         boolean replaced = peers.containsKey(PeerRecord.nodeOf(id)) && peer(id) == null;
-        return replaced || (abandoned.contains(id) && !live.contains(id));
+        return replaced
+                || PeerRecord.isBackup(id)
+                || (abandoned.contains(id) && !live.contains(id));
     }
 
     /** Whether no replica of a group is left, so that it may be created. */
@@ -55,25 +58,61 @@ public record Topology(
     }
 
     /**
-     * The replaced disks that a slot's only replicas are on. They may merely be unmounted, so the
-     * slot waits until an operator gives them up.
+     * The replaced disks or backups that hold a group's only copies. They may yet come back, so the
+     * group waits until an operator gives them up. A node's store waits for backups only, because
+     * no node might be left to take the operator's command.
      */
-    public Set<String> missingDisks(GroupName slot) {
-        GroupRecord group = groups.get(slot);
-        return group == null || !group.isEstablished() || !isVacant(slot)
-                ? Set.of()
-                : group.voters().stream()
-                        .filter(peer -> !abandoned.contains(peer))
-                        .collect(Collectors.toSet());
+    public Set<String> missingDisks(GroupName name) {
+        GroupRecord group = groups.get(name);
+        if (group == null || !isVacant(name) || !(group.isEstablished() || group.recoverable())) {
+            return Set.of();
+        }
+        return group.voters().stream()
+                .map(
+                        peer ->
+                                group.isEstablished()
+                                        ? peer
+                                        : PeerRecord.backupId(PeerRecord.nodeOf(peer)))
+                .filter(peer -> name instanceof GroupName.Slot || PeerRecord.isBackup(peer))
+                .filter(peer -> !abandoned.contains(peer))
+                .collect(Collectors.toSet());
     }
 
-    /** The same over all slots, sorted. */
+    /** The same over all groups, sorted. */
     public List<String> missingDisks() {
-        return slotNames().stream()
-                .flatMap(slot -> missingDisks(slot).stream())
+        return groups.keySet().stream()
+                .flatMap(name -> missingDisks(name).stream())
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** The nodes whose replicated stores may hold sessions, unless an operator gave them up. */
+    public Set<String> statefulNodes() {
+        Stream<String> running =
+                live.stream()
+                        .filter(id -> reports(id, PeerRecord.Flag.LEADS_NODE_STORES))
+                        .map(PeerRecord::nodeOf);
+        Stream<String> stored =
+                groups.values().stream()
+                        .flatMap(
+                                group ->
+                                        group.name() instanceof GroupName.NodeStore(String owner)
+                                                        && group.recoverable()
+                                                        && canReturn(group, owner)
+                                                ? Stream.of(owner)
+                                                : Stream.empty());
+        return Stream.concat(running, stored).collect(Collectors.toSet());
+    }
+
+    private boolean canReturn(GroupRecord store, String owner) {
+        if (isVacant(store.name())) {
+            return !missingDisks(store.name()).isEmpty();
+        }
+        PeerRecord peer = peers.get(owner);
+        boolean hasMajority =
+                2 * store.voters().stream().filter(live::contains).count() > store.voters().size();
+        return hasMajority || peer == null || !abandoned.contains(peer.id());
     }
 
     /** The peers that should hold replicas, by name. */

@@ -98,7 +98,8 @@ public final class GroupWriter implements AutoCloseable {
         return closing;
     }
 
-    void end(String reason) {
+    /** Fails the store, without committing what is queued. */
+    public void end(String reason) {
         report(new Store.State.Failed("the replicated store is closed: " + reason));
     }
 

@@ -136,6 +136,11 @@ public final class Replica {
         return machine().getLastAppliedTermIndex().getIndex();
     }
 
+    /** Whether the store has ever had a writer. */
+    public boolean hasBeenWritten() {
+        return machine().state().epoch() > 0;
+    }
+
     public StorePhase phase() {
         return machine().state().phase();
     }

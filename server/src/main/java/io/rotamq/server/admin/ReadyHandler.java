@@ -12,6 +12,7 @@ import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,7 +43,8 @@ record ReadyHandler(
     public void handle(ServerRequest request, ServerResponse response) {
         Phase now = phase.get();
         Durability.Health health = durability.health();
-        boolean serves = now == Phase.READY && health.serves();
+        boolean serves =
+                now == Phase.READY && health.serves() && membership.admissionObstacle().isEmpty();
         response.status(serves ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503);
         response.send(text(now, health) + "\n");
     }
@@ -64,6 +66,10 @@ record ReadyHandler(
                 Stream.concat(builtIn, checks.stream().map(HealthCheck::problem))
                         .filter(problem -> !problem.isEmpty())
                         .collect(Collectors.joining("; "));
+        Optional<String> obstacle = membership.admissionObstacle();
+        if (now == Phase.READY && obstacle.isPresent()) {
+            return "starting: " + obstacle.get() + (problems.isEmpty() ? "" : "; " + problems);
+        }
         return now != Phase.READY || problems.isEmpty()
                 ? now.name().toLowerCase(Locale.ROOT)
                 : "degraded: " + problems;

@@ -4,11 +4,16 @@ import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.cluster.tls.ReloadingKeyMaterial;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.replication.ClusterConflictException;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
+import io.rotamq.replication.SupersededData;
+import io.rotamq.replication.placement.ClusterConflict;
+import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.raft.RaftEndpoint;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.RocksDbStore;
@@ -16,6 +21,7 @@ import io.rotamq.storage.StorageSettings;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -32,10 +38,14 @@ public final class ClusterReplication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReplication.class);
     private static final long RETRY_SECONDS = 5;
 
+    /** Of replication's keys, within {@code cluster.prefix}. */
+    public static final String PREFIX = "raft/";
+
     private final ClusterSettings cluster;
     private final EtcdSettings etcd;
     private final IntFunction<String> advertise;
     private final Slots slots = new LazySlots();
+    private final CompletableFuture<Boolean> fenced = new CompletableFuture<>();
     private @Nullable StorageSettings storage;
     private @Nullable EtcdRegistry registry;
     private boolean stopping;
@@ -45,7 +55,7 @@ public final class ClusterReplication implements AutoCloseable {
     /**
      * Starts nothing yet.
      *
-     * @param etcd with a prefix of its own
+     * @param etcd with {@link #PREFIX} after the cluster's
      * @param advertise gives the address for other nodes from the bound port
      */
     public ClusterReplication(
@@ -68,21 +78,88 @@ public final class ClusterReplication implements AutoCloseable {
         synchronized (this) {
             storage = settings;
         }
-        RocksDbStore local = replicatesNodeStore() ? null : unreplicated.get();
         try {
-            if (local == null) {
-                return awaitOwnStore(start());
+            while (true) {
+                try {
+                    RocksDbStore store =
+                            replicatesNodeStore()
+                                    ? awaitOwnStore(start())
+                                    : openUnreplicated(settings, unreplicated);
+                    watchFencing();
+                    return store;
+                } catch (ClusterConflictException e) {
+                    resolve(e, settings);
+                }
             }
+        } catch (IOException e) {
+            throw new StoreException("replication: " + e.getMessage(), e);
+        }
+    }
+
+    private void watchFencing() {
+        running().ifPresent(started -> started.nodeStores().onFenced(() -> fenced.complete(true)));
+    }
+
+    private RocksDbStore openUnreplicated(
+            StorageSettings settings, Supplier<RocksDbStore> unreplicated) throws IOException {
+        RocksDbStore local = unreplicated.get();
+        try {
             if (DataDirectory.hasReplicas(settings.directory())) {
-                start();
+                start().awaitCluster();
             }
             return local;
         } catch (IOException e) {
-            if (local != null) {
-                local.close();
-            }
-            throw new StoreException("replication: " + e.getMessage(), e);
+            local.close();
+            throw e;
         }
+    }
+
+    /** Returns if the node can start again without the operator's decision. */
+    private void resolve(ClusterConflictException e, StorageSettings settings) throws IOException {
+        stopReplication();
+        if (e.conflict() instanceof ClusterConflict.Supersedes(ClusterIdentity other)) {
+            LOG.error(
+                    "{} created a new cluster while etcd was empty: telling its nodes to stop,"
+                            + " since this node has older data",
+                    other.founder());
+            try (EtcdRegistry all =
+                    new EtcdRegistry(
+                            new EtcdSettings(
+                                    etcd.endpoints(),
+                                    etcd.tls(),
+                                    etcd.login(),
+                                    cluster.prefix(),
+                                    etcd.leaseSeconds(),
+                                    etcd.callTimeout()))) {
+                ClusterEviction.run(all, other.id());
+            }
+        } else if (e.conflict() instanceof ClusterConflict.Superseded
+                && SupersededData.deleteIfEmpty(settings)) {
+            LOG.warn(
+                    "Nodes with older data are back, and this node has stored nothing: joining"
+                            + " their cluster");
+        } else {
+            throw e;
+        }
+    }
+
+    /** The registry for the node, which is fenced if another cluster takes its place. */
+    public Registry guard(Registry unguarded) {
+        return new ClusterGuard(
+                unguarded,
+                () -> running().map(Replication::clusterId).orElse(""),
+                reason -> running().ifPresent(replication -> replication.fence(reason)));
+    }
+
+    /** Runs an action once, on a thread of its own, when the node must start again. */
+    public void onFenced(Runnable action) {
+        fenced.thenRun(
+                () -> Thread.ofPlatform().name("rotamq-restart").daemon(false).start(action));
+    }
+
+    /** The nodes whose replicated stores may hold sessions. */
+    public Set<String> statefulNodes() {
+        return running().map(Replication::statefulNodes).orElse(Set.of());
     }
 
     /** The wait has no bound, so SIGTERM must end it. */
@@ -123,7 +200,8 @@ public final class ClusterReplication implements AutoCloseable {
                         new RaftEndpoint(
                                 cluster.link().host(), options.port(), tls(cluster.link())),
                         advertise,
-                        Objects.requireNonNull(storage));
+                        Objects.requireNonNull(storage),
+                        options.bootstrapWait());
         EtcdRegistry session = new EtcdRegistry(etcd);
         try {
             replication = Replication.start(settings, session);
@@ -184,12 +262,19 @@ public final class ClusterReplication implements AutoCloseable {
         }
     }
 
+    private synchronized void stopReplication() {
+        close();
+        running = null;
+        stopping = false;
+    }
+
     private synchronized void startSlots(Slots.Listener listener) {
         if (stopping) {
             return;
         }
         try {
             start().slots().start(listener);
+            watchFencing();
         } catch (IOException | StoreException | IllegalArgumentException e) {
             startFailure = "replication cannot start: " + e.getMessage();
             LOG.error("{}; trying again", startFailure);

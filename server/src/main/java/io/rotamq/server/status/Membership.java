@@ -17,6 +17,11 @@ public interface Membership {
     /** Empty for a standalone broker. */
     Optional<Status> status();
 
+    /** Why the node refuses all clients although it listens; empty if it does not. */
+    default Optional<String> admissionObstacle() {
+        return Optional.empty();
+    }
+
     /** Empty while the node replicates nothing. */
     default Optional<ReplicationStatus> replicationStatus() {
         return Optional.empty();

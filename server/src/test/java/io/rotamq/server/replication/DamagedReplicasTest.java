@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.replication.Replication;
-import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
@@ -147,7 +147,8 @@ class DamagedReplicasTest {
         Path root = directory.resolve(node).resolve("replication");
         return root.resolve("groups")
                 .resolve(
-                        ClusterRecords.readCopy(root.resolve("records"))
+                        RecordSet.read(root.resolve("records"))
+                                .topology()
                                 .groups()
                                 .get(GroupName.parse(group))
                                 .id()

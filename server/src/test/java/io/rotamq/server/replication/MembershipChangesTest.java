@@ -217,7 +217,6 @@ class MembershipChangesTest {
         nodes.replicas = 3;
         Backup.restore(backup, nodes.storage("b").directory());
         nodes.start("b");
-
         nodes.assertSlotsHold("first");
         assertThat(keys(nodes.get("b").store)).containsExactly("own");
         assertThatThrownBy(() -> nodes.start("a"))

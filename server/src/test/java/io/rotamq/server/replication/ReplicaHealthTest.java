@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.TestBroker;
@@ -69,7 +69,8 @@ class ReplicaHealthTest {
         stopAll();
         Path replication = directory.resolve("a/replication");
         UUID ofC =
-                ClusterRecords.readCopy(replication.resolve("records"))
+                RecordSet.read(replication.resolve("records"))
+                        .topology()
                         .groups()
                         .get(new GroupName.NodeStore("c"))
                         .id();

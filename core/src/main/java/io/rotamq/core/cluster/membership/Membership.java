@@ -14,7 +14,7 @@ public final class Membership {
     private final boolean adopted;
     private final Peers peers;
 
-    private volatile boolean hasSnapshot;
+    private volatile boolean complete;
     private volatile @Nullable String outdated = "the registry has not answered yet";
     private volatile long revision;
     private volatile boolean leaving;
@@ -38,13 +38,13 @@ public final class Membership {
         return adopted;
     }
 
-    /** Whether the registry's first snapshot has been applied. */
-    public boolean hasSnapshot() {
-        return hasSnapshot;
+    /** Whether the view has ever described all nodes, including those known only from the disks. */
+    public boolean isComplete() {
+        return complete;
     }
 
-    public void snapshotApplied() {
-        hasSnapshot = true;
+    public void markComplete() {
+        complete = true;
     }
 
     /** Whether the view may be stale, because the registry's watch is interrupted. */
@@ -101,10 +101,10 @@ public final class Membership {
         return peer != null && peer.isReachable();
     }
 
-    /** Whether the link has yet to reach a node's process, or no snapshot has arrived. */
+    /** Whether the link has yet to reach a node's process, or the view is incomplete. */
     public boolean isExpected(String name) {
         Peer peer = peers.find(name);
-        return peer == null ? !hasSnapshot : peer.isExpected();
+        return peer == null ? !complete : peer.isExpected();
     }
 
     /** The incarnation of a node that the link last connected to; 0 if there was none. */

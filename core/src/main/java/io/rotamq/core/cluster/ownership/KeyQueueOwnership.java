@@ -104,7 +104,7 @@ public final class KeyQueueOwnership {
 
     /** The node that should own a group's key queues; null until the membership is known. */
     private @Nullable String ownerOf(String group) {
-        if (!membership.hasSnapshot()) {
+        if (!membership.isComplete()) {
             return null;
         }
         List<String> candidates = membership.stayingNodes();

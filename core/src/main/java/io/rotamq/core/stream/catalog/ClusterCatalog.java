@@ -85,6 +85,11 @@ public final class ClusterCatalog {
         return problem;
     }
 
+    /** Whether this node's copy has yet to be written back. */
+    public boolean isRegistryBehind() {
+        return registryBehind;
+    }
+
     /** Takes another node's version if it is newer. */
     public void offered(String value) {
         try {

@@ -68,6 +68,11 @@ final class RegistryView implements Cluster.RecordListener {
         }
     }
 
+    @Override
+    public boolean isRestored() {
+        return !catalog.isRegistryBehind();
+    }
+
     private void post(long at, Runnable update) {
         loop.execute(
                 () -> {

@@ -44,7 +44,15 @@ public record ClusterSettings(
                 etcd,
                 link,
                 timeouts,
-                new Replication(1, 0, "", 6, Duration.ofMinutes(5), Duration.ofSeconds(1), 0));
+                new Replication(
+                        1,
+                        0,
+                        "",
+                        6,
+                        Duration.ofMinutes(5),
+                        Duration.ofSeconds(1),
+                        0,
+                        Duration.ofSeconds(10)));
     }
 
     /**
@@ -55,6 +63,7 @@ public record ClusterSettings(
      * @param rebuildDelay how long a node may be down before its replicas are rebuilt elsewhere
      * @param adoptionDelay how long a node may be without a lease before it is adopted
      * @param adoptionPort of the link of a node that is adopted here
+     * @param bootstrapWait how long a node without data waits before it creates a cluster
      */
     public record Replication(
             int replicas,
@@ -63,7 +72,8 @@ public record ClusterSettings(
             int slots,
             Duration rebuildDelay,
             Duration adoptionDelay,
-            int adoptionPort) {}
+            int adoptionPort,
+            Duration bootstrapWait) {}
 
     /**
      * The connection to etcd.
@@ -262,6 +272,15 @@ public record ClusterSettings(
                     "How many nodes [keep a copy](../operations/replication.md) of each stream"
                         + " partition and of each node's sessions and backlogs. 3 survives the loss"
                         + " of one node.");
+    static final Setting<Duration> BOOTSTRAP_WAIT =
+            Setting.of(
+                    "cluster.bootstrap-wait",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(365)),
+                    "10s",
+                    "How long a node without data that finds an empty etcd waits for a node with"
+                            + " data, before it creates a new cluster with fewer nodes than"
+                            + " `cluster.replicas`. Use `365d` in production, so that a replaced"
+                            + " machine never starts a cluster of its own.");
     static final Setting<Integer> REPLICATION_PORT =
             Setting.of(
                     "cluster.replication.port",
@@ -334,6 +353,7 @@ public record ClusterSettings(
                             AGREEMENT_WAIT,
                             TAKEOVER_WAIT,
                             REPLICAS,
+                            BOOTSTRAP_WAIT,
                             REPLICATION_PORT,
                             REPLICATION_ADVERTISE,
                             SLOTS,
@@ -370,7 +390,8 @@ public record ClusterSettings(
                                 values.get(SLOTS),
                                 values.get(REBUILD_DELAY),
                                 values.get(ADOPTION_DELAY),
-                                values.get(ADOPTION_PORT)));
+                                values.get(ADOPTION_PORT),
+                                values.get(BOOTSTRAP_WAIT)));
         if (settings.enabled()) {
             check(settings, values);
         }

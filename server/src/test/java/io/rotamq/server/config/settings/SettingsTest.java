@@ -174,6 +174,7 @@ class SettingsTest {
                     entry("cluster.agreement-wait", "3s"),
                     entry("cluster.takeover-wait", "3s"),
                     entry("cluster.replicas", "3"),
+                    entry("cluster.bootstrap-wait", "1m"),
                     entry("cluster.replication.port", "7884"),
                     entry("cluster.replication.advertise", "node.example:7884"),
                     entry("cluster.replication.slots", "12"),

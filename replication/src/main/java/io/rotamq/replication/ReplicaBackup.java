@@ -1,0 +1,98 @@
+package io.rotamq.replication;
+
+import io.rotamq.core.registry.RecordFields;
+import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.GroupRecord;
+import io.rotamq.replication.placement.PeerRecord;
+import io.rotamq.replication.placement.RecordSet;
+import io.rotamq.replication.placement.Topology;
+import io.rotamq.storage.integrity.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The part of a backup that holds a node's replicas, apart from that of its own store.
+ *
+ * <pre>
+ *     N-of-M/      a slot
+ *     node-NAME/   another node's store
+ *     records      the cluster's records
+ *     origin       the node's name, and the time
+ * </pre>
+ *
+ * <p>Backups of earlier releases have only slots.
+ *
+ * @param slots how many the cluster had
+ * @param time in milliseconds since the epoch; 1 if it is unknown
+ */
+record ReplicaBackup(
+        Map<GroupName, Path> copies, int slots, RecordSet records, String node, long time) {
+
+    static final ReplicaBackup NONE = new ReplicaBackup(Map.of(), 0, RecordSet.EMPTY, "", 0);
+
+    private static final String RECORDS = "records";
+    private static final String ORIGIN = "origin";
+
+    /** Has {@code copy} write each group in which the peer votes to the given directory. */
+    static void write(
+            Path target,
+            Path recordsFile,
+            String peer,
+            long time,
+            BiConsumer<GroupRecord, Path> copy)
+            throws IOException {
+        Files.createDirectories(target);
+        DurableFiles.write(target.resolve(RECORDS), Files.readString(recordsFile));
+        Topology topology = RecordSet.read(target.resolve(RECORDS)).topology();
+        String node = PeerRecord.nodeOf(peer);
+        for (GroupRecord group : topology.groups().values()) {
+            if (group.isEstablished()
+                    && group.voters().contains(peer)
+                    && !group.name().equals(new GroupName.NodeStore(node))) {
+                String name =
+                        group.name() instanceof GroupName.Slot(int slot)
+                                ? slot + "-of-" + topology.slots()
+                                : group.name().toString();
+                copy.accept(group, target.resolve(name));
+            }
+        }
+        DurableFiles.write(
+                target.resolve(ORIGIN),
+                new RecordFields().with("node", node).with("time", time).toString());
+    }
+
+    static ReplicaBackup read(Path directory) throws IOException {
+        RecordSet records = RecordSet.read(directory.resolve(RECORDS));
+        int slots = records.topology().slots();
+        Map<GroupName, Path> copies = new HashMap<>();
+        for (Path copy : DurableFiles.list(directory)) {
+            String name = copy.getFileName().toString();
+            if (name.matches("\\d{1,6}-of-\\d{1,6}")) {
+                String[] numbers = name.split("-of-", -1);
+                copies.put(new GroupName.Slot(Integer.parseInt(numbers[0])), copy);
+                slots = Integer.parseInt(numbers[1]);
+            } else if (GroupName.parse(name) instanceof GroupName.NodeStore store
+                    && !name.endsWith(".deleted")) {
+                copies.put(store, copy);
+            }
+        }
+        Path file = directory.resolve(ORIGIN);
+        RecordFields origin = RecordFields.parse(Files.exists(file) ? Files.readString(file) : "");
+        return new ReplicaBackup(
+                copies, slots, records, origin.text("node", ""), origin.number("time", 1));
+    }
+
+    boolean exists() {
+        return time > 0;
+    }
+
+    /** The id of the cluster that it was taken in. */
+    String cluster() {
+        String id = records.identity().id();
+        return id.isEmpty() && exists() ? "unknown" : id;
+    }
+}

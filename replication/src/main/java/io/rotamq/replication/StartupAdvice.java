@@ -1,0 +1,78 @@
+package io.rotamq.replication;
+
+import io.rotamq.replication.placement.ClusterConflict;
+import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.GroupRecord;
+import io.rotamq.replication.placement.PeerRecord;
+import io.rotamq.replication.placement.Topology;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/** Tells the operator why a node cannot open its store, and what to do. */
+final class StartupAdvice {
+
+    private StartupAdvice() {}
+
+    static String waiting(LocalPeer local, String unregistered, String problem) {
+        if (!unregistered.isEmpty()) {
+            return "Waiting to join the cluster: " + unregistered;
+        }
+        Topology topology = local.topology();
+        GroupName store = local.settings().ownStore();
+        if (!topology.missingDisks(store).isEmpty()) {
+            return "Waiting for a backup of this node's store: restore one on any node, or give it up with: rotamq cluster remove %s --old-disk"
+                    .formatted(local.settings().node());
+        }
+        GroupRecord group = topology.groups().get(store);
+        List<String> voters = group == null ? List.of() : List.copyOf(group.voters());
+        String leader = local.leader(store);
+        String reason = problem;
+        if (!voters.isEmpty()
+                && !topology.isVacant(store)
+                && 2 * voters.stream().filter(topology::isRetired).count() >= voters.size()) {
+            reason =
+                    "the disks of a majority were replaced; put them back, or stop all nodes,"
+                        + " choose a new cluster.prefix, and on a node that still has its data run:"
+                        + " "
+                            + moveAside(local)
+                            + " && rotamq restore %s --data %s"
+                                    .formatted(
+                                            quoted(data(local).resolve("old")),
+                                            quoted(data(local)));
+        } else if (problem.isEmpty() && leader != null && !leader.equals(local.id())) {
+            reason = PeerRecord.nodeOf(leader) + " has yet to transfer its leadership";
+        }
+        return "Waiting for a majority of this node's store, whose replicas are on %s: %s"
+                .formatted(voters.stream().map(PeerRecord::nodeOf).sorted().toList(), reason);
+    }
+
+    static String conflict(LocalPeer local, ClusterConflict conflict) {
+        String cause =
+                switch (conflict) {
+                    case ClusterConflict.Superseded _ ->
+                            "it was created while etcd was empty, and the nodes with the older data"
+                                + " are back. To read what it holds, start this node with another"
+                                + " cluster.prefix";
+                    case ClusterConflict.Supersedes _, ClusterConflict.Unrelated _ ->
+                            "check cluster.prefix and cluster.etcd.endpoints. If this node's data"
+                                + " is the right one, stop all nodes and start those that share it"
+                                + " with a new cluster.prefix";
+                };
+        return "%s belongs to another cluster than the one in etcd: %s. To give the data up and have this node rebuilt, run: %s"
+                .formatted(data(local), cause, moveAside(local));
+    }
+
+    private static String moveAside(LocalPeer local) {
+        return "(cd %s && mkdir old && mv store* replication old)".formatted(quoted(data(local)));
+    }
+
+    private static Path data(LocalPeer local) {
+        return Objects.requireNonNull(
+                local.settings().storage().directory().toAbsolutePath().getParent());
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toString().replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,47 @@
+package io.rotamq.replication;
+
+import io.rotamq.core.port.Store;
+import io.rotamq.replication.placement.RecordSet;
+import io.rotamq.storage.Backup;
+import io.rotamq.storage.RocksDbStore;
+import io.rotamq.storage.StorageSettings;
+import io.rotamq.storage.integrity.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The files of a stopped node whose cluster has given way to an older one. Internal. */
+public final class SupersededData {
+
+    private SupersededData() {}
+
+    /** Deletes them if they hold no session, message or stream, and says whether it did. */
+    public static boolean deleteIfEmpty(StorageSettings storage) throws IOException {
+        Path store = storage.directory();
+        Path root = DataDirectory.rootOf(store);
+        if (RecordSet.read(root.resolve("records")).topology().slots() > 0
+                || Files.exists(DataDirectory.seedOf(store))
+                || Files.exists(root.resolve("seeds"))
+                || (Files.exists(store) && !isEmpty(storage, root.resolve("inspected")))) {
+            return false;
+        }
+        // The records go last: with them, a crash leads here again.
+        DurableFiles.delete(root.resolve("groups"));
+        DurableFiles.delete(store);
+        DurableFiles.delete(root);
+        return true;
+    }
+
+    /** Reads a copy, because opening a replica as a store would detach it from its group. */
+    private static boolean isEmpty(StorageSettings storage, Path copy) throws IOException {
+        DurableFiles.delete(copy);
+        Backup.restore(storage.directory(), copy);
+        try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(copy, storage.sync()))) {
+            return Stream.of(Store.Kind.values())
+                    .allMatch(kind -> kind == Store.Kind.META || Seeding.isEmpty(store, kind));
+        } finally {
+            DurableFiles.delete(copy);
+        }
+    }
+}
