@@ -173,8 +173,8 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
-    public void deliverPlain(Message message, PlainCallback taken) {
-        shard.pipeline().publishForwarded(message, taken);
+    public void deliverPlain(Message message, PlainCallback callback) {
+        shard.pipeline().publishForwarded(message, callback);
     }
 
     @Override
@@ -233,9 +233,9 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public void backpressureReleased(Backpressure backpressure) {
-        Task relieved = new Task.ResumePublishers(backpressure);
+        Task resume = new Task.ResumePublishers(backpressure);
         for (int i = 0; i < node.shards(); i++) {
-            shard.send(i, relieved);
+            shard.send(i, resume);
         }
     }
 

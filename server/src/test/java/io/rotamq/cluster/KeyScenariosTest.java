@@ -106,7 +106,7 @@ class KeyScenariosTest {
     @DisplayName(
             "when the node with the lanes is killed keys stay held, and what waited there comes"
                     + " late")
-    @Tag("full") // waits for the lease; simulated in ClusterLaneLossTest
+    @Tag("full") // waits for the lease; simulated in ClusterKeyQueueLossTest
     void goesOnWithoutTheKeeperAndLosesNothing() {
         RawClient member = nodes.n1.client(ConnectPacket.v5(Fresh.id()).lasting(600));
         member.subscribe(group, 1);
