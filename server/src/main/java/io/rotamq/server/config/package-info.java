@@ -1,7 +1,4 @@
-/**
- * Settings: what an operator can set, where each value came from, and messages that say what is
- * wrong with one.
- */
+/** Loads and reloads the configuration from the file, the environment and the command line. */
 @NullMarked
 package io.rotamq.server.config;
 
