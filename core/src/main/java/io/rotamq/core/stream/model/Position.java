@@ -55,7 +55,7 @@ public sealed interface Position {
         }
     }
 
-    /** Replaces an age by the time that it means now. */
+    /** Internal. Replaces an age by the time that it means now. */
     static Position absolute(Position position, long now) {
         return position instanceof Ago(long millis)
                 ? new Time(Math.max(0, now - millis))
@@ -63,8 +63,8 @@ public sealed interface Position {
     }
 
     /**
-     * Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a time: it
-     * would deliver everything that is published until then.
+     * Internal. Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a
+     * time: it would deliver everything that is published until then.
      */
     static Position forCursor(Position position, long now) throws StreamException {
         if (position instanceof Time(long millis) && millis > now + CLOCK_TOLERANCE_MILLIS) {
