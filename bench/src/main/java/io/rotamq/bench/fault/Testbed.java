@@ -41,6 +41,8 @@ final class Testbed {
             List.of(
                     "cluster.replicas=3",
                     "cluster.replication.slots=3",
+                    // On a slow machine, empty nodes must not give up on those that have data.
+                    "cluster.bootstrap-wait=365d",
                     "node.shards=2",
                     "security.allow-anonymous=true",
                     "storage.reserve=0",
