@@ -63,7 +63,7 @@ final class SpaceReclaimer {
     /** The size that RocksDB still estimates for a range after its compaction. */
     private final Map<TrimmedRange, Long> remainders = new HashMap<>();
 
-    private List<TrimmedRange> rangesAtFlush = List.of();
+    private List<TrimmedRange> rangesAtFlush = List.of(TrimmedRange.WHOLE);
     private long previousWalBytes;
 
     SpaceReclaimer(Database database) {

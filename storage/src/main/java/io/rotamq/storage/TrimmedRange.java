@@ -21,6 +21,10 @@ record TrimmedRange(String fromHex, String toHex) {
     private static final byte[] FIRST_KEY = {0};
     private static final byte[] LAST_KEY = {-1, -1, -1};
 
+    /** The only range of a store without logs. */
+    static final TrimmedRange WHOLE =
+            new TrimmedRange(HEX.formatHex(FIRST_KEY), HEX.formatHex(LAST_KEY));
+
     /** Derived from the stored first offset of each log, so it works on a follower too. */
     static List<TrimmedRange> all(Database database) throws RocksDBException {
         List<TrimmedRange> ranges = new ArrayList<>();

@@ -97,6 +97,18 @@ class SpaceReclaimerTest {
     }
 
     @Test
+    void doesNotFlushAStoreWithoutLogsForASmallWriteAheadLog()
+            throws IOException, RocksDBException {
+        Batch batch = new Batch();
+        batch.put(Store.Kind.MESSAGE, new byte[1], new byte[(int) (3 * MIB / 2)]);
+        Blocking.write(store, batch);
+
+        store.reclaimer().reclaim(false);
+
+        assertThat(store.sizes()).allMatch(size -> size.fileBytes() == 0);
+    }
+
+    @Test
     void freesADrainedQueueOnceTheStoreIsIdle() throws IOException, RocksDBException {
         Batch deletions = new Batch();
         for (int i = 0; i < 12 * RECORDS_PER_MIB; i++) {
