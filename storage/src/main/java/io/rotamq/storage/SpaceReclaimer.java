@@ -117,12 +117,14 @@ final class SpaceReclaimer {
             rangesAtFlush = ranges;
         }
         long pending = pendingBytes(ranges);
-        if (flush || pending >= MIN_BYTES) {
-            compact(ranges, pending, urgent);
+        if ((flush || pending >= MIN_BYTES) && compact(ranges, pending, urgent) && !flush) {
+            // A log that came and went between two passes changed no range, but filled the WAL.
+            database.flush();
         }
     }
 
-    private void compact(List<TrimmedRange> ranges, long pendingBytes, boolean urgent)
+    /** Returns whether any range was worth compacting. */
+    private boolean compact(List<TrimmedRange> ranges, long pendingBytes, boolean urgent)
             throws RocksDBException {
         long allBytes = database.property(Kind.LOG, "rocksdb.live-sst-files-size");
         long minBytes = urgent ? MIN_BYTES : LARGE_RANGE_BYTES;
@@ -130,6 +132,7 @@ final class SpaceReclaimer {
             minBytes = 1;
         }
 
+        boolean any = false;
         for (TrimmedRange range : ranges) {
             // Measured again, since compacting one range also cleans others in the same files.
             if (pendingBytes(range) >= minBytes) {
@@ -137,8 +140,10 @@ final class SpaceReclaimer {
                         .compactRange(
                                 database.column(Kind.LOG), range.from(), range.to(), compaction);
                 remainders.put(range, range.fileBytes(database));
+                any = true;
             }
         }
+        return any;
     }
 
     private long pendingBytes(List<TrimmedRange> ranges) {
