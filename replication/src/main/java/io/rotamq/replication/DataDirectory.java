@@ -15,6 +15,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -112,40 +113,19 @@ public final class DataDirectory implements AutoCloseable {
         DurableFiles.write(root.resolve(CLEAN_STOP), "");
     }
 
-    /** Treats a stopped node's store and replicas as a backup, and restores that. */
+    /** As {@link DirectoryRestore#run}, but fails if a replica is left out. */
     public static void restoreFromReplicas(Path store, Path target) {
-        Path root = rootOf(store);
-        try (FileChannel _ = lock(root)) {
-
-            String id = Files.readString(root.resolve("id")).strip();
-            Backup.restore(store, target);
-            ReplicaBackup.write(
-                    target.resolve(Backup.SLOTS),
-                    root.resolve("records"),
-                    id,
-                    lastWrite(root),
-                    (group, copy) -> {
-                        // One that is being rebuilt is left to another node's backup.
-                        if (Files.exists(replicaStore(root, group.id()))) {
-                            Backup.restore(replicaStore(root, group.id()), copy);
-                        }
-                    });
-        } catch (IOException e) {
-            throw new StoreException("cannot restore from " + root + ": " + e.getMessage(), e);
+        List<String> skipped = DirectoryRestore.run(store, target);
+        if (!skipped.isEmpty()) {
+            throw new StoreException(String.join("; ", skipped));
         }
     }
 
-    private static long lastWrite(Path root) throws IOException {
-        return DurableFiles.walk(root.resolve("groups")).stream()
-                .mapToLong(file -> file.toFile().lastModified())
-                .reduce(1, Math::max);
-    }
-
-    private static Path replicaStore(Path root, UUID group) {
+    static Path replicaStore(Path root, UUID group) {
         return root.resolve("groups").resolve(group.toString()).resolve("store");
     }
 
-    private static FileChannel lock(Path directory) throws IOException {
+    static FileChannel lock(Path directory) throws IOException {
         FileChannel file =
                 FileChannel.open(
                         Files.createDirectories(directory).resolve("lock"),

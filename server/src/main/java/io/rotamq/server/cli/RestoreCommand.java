@@ -2,6 +2,7 @@ package io.rotamq.server.cli;
 
 import io.rotamq.core.port.StoreException;
 import io.rotamq.replication.DataDirectory;
+import io.rotamq.replication.DirectoryRestore;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.LoadedConfiguration;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Makes of a backup what a broker starts on. */
+/** Turns a backup, or a stopped node's data directory, into a new data directory. */
 @Command(
         name = "restore",
         description = {
@@ -45,7 +46,7 @@ final class RestoreCommand implements Callable<Integer> {
             Path target = loaded.configuration().storeDirectory();
             Path store = backup.resolve(target.getFileName());
             if (DataDirectory.hasReplicas(store)) {
-                DataDirectory.restoreFromReplicas(store, target);
+                DirectoryRestore.run(store, target).forEach(context::warn);
             } else {
                 Backup.restore(backup, target);
             }

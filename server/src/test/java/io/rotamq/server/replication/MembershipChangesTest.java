@@ -18,6 +18,8 @@ import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.Removal;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
+import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -190,6 +193,35 @@ class MembershipChangesTest {
                 "node.data=" + directory.resolve("a"));
         nodes.start("a");
         nodes.assertSlotsHold("first");
+    }
+
+    @Test
+    void aRestoreNamesAReplicaThatItCannotReadAndItsSlotWaits() throws Exception {
+        nodes.replicas = 1;
+        nodes.start("a");
+        nodes.putInSlots("first");
+        nodes.stop("a");
+        Path old = Files.move(directory.resolve("a"), directory.resolve("old"));
+        UUID slot =
+                RecordSet.read(old.resolve("replication/records"))
+                        .topology()
+                        .groups()
+                        .get(new GroupName.Slot(1))
+                        .id();
+        Files.writeString(
+                old.resolve("replication/groups/" + slot + "/store/db/CURRENT"), "damaged");
+
+        Cli restore =
+                Cli.run("restore", old.toString(), "--data", directory.resolve("a").toString());
+        nodes.prefix += "new/";
+        nodes.start("a");
+
+        assertThat(restore.err()).contains("the replica of slot-1 is not restored");
+        assertThat(keys(nodes.slot(0))).containsExactly("first");
+        eventually()
+                .during(Duration.ofSeconds(1))
+                .until(() -> nodes.get("a").replication.problem().contains("--old-disk) of a"));
+        assertThat(nodes.get("a").led).containsOnlyKeys(0);
     }
 
     @Test
