@@ -207,20 +207,21 @@ final class SessionRecordWriter {
         }
     }
 
-    void replayRecorded(long newId, SubscriptionFilter filter, Collection<TopicName> sentTopics) {
-        ReplayRecord.of(id, newId, filter).put(batch());
-        sentTopics.forEach(topic -> replayAdvanced(newId, topic));
+    void replayRecorded(
+            long replayId, SubscriptionFilter filter, Collection<TopicName> sentTopics) {
+        ReplayRecord.of(id, replayId, filter).put(batch());
+        sentTopics.forEach(topic -> replayAdvanced(replayId, topic));
     }
 
-    void replayAdvanced(long newId, TopicName topic) {
-        if (newId != 0) {
-            ReplayRecord.sentTopic(id, newId, topic).put(batch());
+    void replayAdvanced(long replayId, TopicName topic) {
+        if (replayId != 0) {
+            ReplayRecord.sentTopic(id, replayId, topic).put(batch());
         }
     }
 
-    void replayFinished(long newId) {
-        if (newId != 0) {
-            ReplayRecord.delete(batch(), id, newId);
+    void replayFinished(long replayId) {
+        if (replayId != 0) {
+            ReplayRecord.delete(batch(), id, replayId);
         }
     }
 
@@ -248,7 +249,7 @@ final class SessionRecordWriter {
         return messageStore().journal().record();
     }
 
-    // ---- used by the replay of changes
+    // ---- used when changes are applied
 
     void open(long newId) {
         assert id == 0 : "a session keeps its id";

@@ -19,10 +19,10 @@ record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member k
      * @param remote stands for the other node that owns the key queues, if any
      */
     static GroupPolicy of(GroupSettings settings, @Nullable Member remote) {
-        Member lanes = ordersByKey(settings) ? remote : null;
+        Member keyOwner = ordersByKey(settings) ? remote : null;
         Strategy strategy =
-                lanes == null ? Strategy.of(settings.choice()) : new ForwardToNode(lanes);
-        return new GroupPolicy(settings, strategy, lanes);
+                keyOwner == null ? Strategy.of(settings.choice()) : new ForwardToNode(keyOwner);
+        return new GroupPolicy(settings, strategy, keyOwner);
     }
 
     /**

@@ -60,11 +60,11 @@ final class Failover implements Strategy {
     }
 
     private static int[] bySeniority(Roster roster) {
-        IntStream turns = IntStream.range(0, roster.rotationSize());
+        IntStream indexes = IntStream.range(0, roster.rotationSize());
         if (!spansNodes(roster)) {
-            return turns.toArray();
+            return indexes.toArray();
         }
-        return turns.boxed()
+        return indexes.boxed()
                 .sorted(Comparator.comparing(roster::inRotation, Failover::compareSeniority))
                 .mapToInt(Integer::intValue)
                 .toArray();

@@ -89,8 +89,8 @@ final class Sticky extends PerPublisherStrategy {
     }
 
     private static Order heaviestFirst(Roster roster, long hash) {
-        int[] turns = Rendezvous.heaviestFirst(roster, hash);
-        return i -> turns[i];
+        int[] indexes = Rendezvous.heaviestFirst(roster, hash);
+        return i -> indexes[i];
     }
 
     @Override
