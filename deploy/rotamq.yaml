@@ -18,5 +18,6 @@ admin:
 cluster:
   enabled: true
   replicas: 3
+  bootstrap-wait: 365d # all nodes start together, so an empty one never creates a cluster alone
   link.port: 7883
   replication.port: 7884

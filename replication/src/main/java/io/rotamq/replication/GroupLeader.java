@@ -35,6 +35,7 @@ final class GroupLeader {
     private final Interval changeBackoff = new Interval(Duration.ofSeconds(1));
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
     private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
+    private final Interval wellConnected = new Interval(Duration.ofSeconds(5));
     private final Map<String, Interval> behind = new HashMap<>();
     private Set<String> requestedVoters = Set.of();
     private boolean resigning;
@@ -144,7 +145,8 @@ final class GroupLeader {
     /** The preferred leader if it is ready; any ready voter if this node should not lead. */
     private Optional<String> successor(GroupName name, Set<String> voters, Set<String> working) {
         List<String> wanted = local.records().placement().of(name);
-        boolean mayStay = wanted.contains(local.id()) && canLead(local.id(), name);
+        boolean eligible = wanted.contains(local.id()) && canLead(local.id(), name);
+        boolean mayStay = eligible && !hasBetterConnectedVoter(name, working);
         return wanted.stream()
                 .limit(mayStay ? 1 : wanted.size())
                 .filter(
@@ -152,13 +154,29 @@ final class GroupLeader {
                                 !peer.equals(local.id())
                                         && voters.contains(peer)
                                         && working.contains(peer)
-                                        && canLead(peer, name))
+                                        && canLead(peer, name)
+                                        && !(eligible && isPoorlyConnected(peer, name)))
                 .filter(
                         peer ->
                                 transferBackoff.hasElapsed()
                                         && replica.lag().getOrDefault(peer, Long.MAX_VALUE)
                                                 <= Replica.IN_SYNC_LAG)
                 .findFirst();
+    }
+
+    /** Only after a while: a node that has just started catches up with its leaders one by one. */
+    private boolean hasBetterConnectedVoter(GroupName name, Set<String> working) {
+        if (!isPoorlyConnected(local.id(), name)
+                || working.stream().allMatch(peer -> isPoorlyConnected(peer, name))) {
+            wellConnected.restart();
+        }
+        return wellConnected.hasElapsed();
+    }
+
+    /** A slot's leader must be reachable from all nodes; a node's store stays with its owner. */
+    private boolean isPoorlyConnected(String peer, GroupName name) {
+        return name instanceof GroupName.Slot
+                && local.records().placement().missesRunningNode(peer);
     }
 
     private boolean canLead(String id, GroupName name) {

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Starts and deletes this node's replicas as the placement says, on the coordinator's thread. */
 final class ReplicaHosting {
@@ -54,9 +55,7 @@ final class ReplicaHosting {
                         && local.records().placement().of(group.name()).contains(self);
         Replica replica = local.host().replica(group.id());
         ReplicaFault fault = local.host().fault(group.id());
-        if (replica == null
-                && fault != null
-                && (fault.damaged() || !(wanted || group.peers().contains(self)))) {
+        if (replica == null && fault != null && fault.damaged()) {
             replaceDamaged(group);
             return;
         }
@@ -126,7 +125,8 @@ final class ReplicaHosting {
             ReplicaFault before =
                     fault == null ? logged.remove(group.id()) : logged.put(group.id(), fault);
             if (fault != null && !fault.equals(before)) {
-                LOG.error("{}", ReplicaProblems.describe(group, local.id(), fault));
+                LOG.atLevel(fault.damaged() ? Level.ERROR : Level.WARN)
+                        .log("{}", ReplicaProblems.describe(group, local.id(), fault));
             } else if (fault == null && before != null && !before.damaged()) {
                 LOG.info("The replica of {} is running again", group.name());
             }

@@ -1,5 +1,6 @@
 package io.rotamq.replication;
 
+import io.rotamq.core.port.StoreException;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.raft.ReplicaFault;
@@ -43,9 +44,10 @@ final class ReplicaProblems {
 
     private static String remedy(GroupRecord group, String self) {
         if (group.voters().equals(Set.of(self))) {
-            return "it is the only copy and is left as it is. Stop the node and move its data"
-                    + " directory aside; `rotamq restore OLD_DIRECTORY` then recovers what its"
-                    + " database holds, and `rotamq restore BACKUP` a backup";
+            return "it is the only copy and is left as it is. If you cannot correct that, stop the"
+                    + " node and move its data directory aside; `rotamq restore OLD_DIRECTORY`"
+                    + " then recovers what its database holds, and `rotamq restore BACKUP` a"
+                    + " backup";
         }
         int intact = group.voters().size() - group.damaged().size();
         if (!group.damaged().contains(self) && group.voters().contains(self)) {
@@ -54,8 +56,16 @@ final class ReplicaProblems {
         return intact > group.voters().size() / 2
                 ? "it will be rebuilt as soon as a majority of the replicas is running"
                 : "too few intact replicas are left to rebuild it. Stop all nodes, move their data"
-                        + " directories aside and run `rotamq restore OLD_DIRECTORY` on one with an"
-                        + " intact replica";
+                        + " directories aside, run `rotamq restore OLD_DIRECTORY` on one with an"
+                        + " intact replica, and start them with a new cluster.prefix";
+    }
+
+    /** Keeps a backup from leaving out a replica that has stopped. */
+    static void requireRunning(LocalPeer local, GroupRecord group) {
+        ReplicaFault fault = local.host().fault(group.id());
+        if (fault != null && local.host().replica(group.id()) == null) {
+            throw new StoreException(describe(group, local.id(), fault));
+        }
     }
 
     /** Nothing could rebuild such a replica, so the node stops before it serves without it. */

@@ -34,6 +34,7 @@ final class ReplicatedNodeStores implements NodeStores {
     private final LocalPeer local;
     private final Map<String, GroupWriter> adopted = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> fenced = new CompletableFuture<>();
+    private final Interval connected = new Interval(Duration.ofSeconds(5));
     private volatile @Nullable GroupWriter own;
 
     ReplicatedNodeStores(LocalPeer local) {
@@ -121,9 +122,26 @@ final class ReplicatedNodeStores implements NodeStores {
     void refresh() {
         adopted.values().forEach(GroupWriter::refresh);
         GroupWriter writer = own;
+        if (writer == null || !isCutOffFromMajority(writer)) {
+            connected.restart();
+        } else if (connected.tryRestart()) {
+            LOG.error(
+                    "This node reaches etcd but not the other replicas of its store: leaving the"
+                            + " cluster, so that they adopt its sessions");
+            writer.end("this node is cut off from the other nodes");
+        }
         if (writer != null && !writer.refresh() && !writer.isClosing() && fenced.complete(true)) {
             LOG.error("This node is no longer the writer of its store and must start again");
         }
+    }
+
+    /** A majority goes on without this node, but adopts nothing while it keeps its lease. */
+    private boolean isCutOffFromMajority(GroupWriter writer) {
+        GroupRecord group = local.topology().groups().get(local.settings().ownStore());
+        return writer.store().state() instanceof Store.State.Unavailable
+                && group != null
+                && group.lagging().contains(local.id())
+                && local.topology().live().contains(group.leader());
     }
 
     @Override

@@ -230,6 +230,7 @@ public final class Replication implements AutoCloseable {
                     local.id(),
                     System.currentTimeMillis(),
                     (group, target) -> {
+                        ReplicaProblems.requireRunning(local, group);
                         Replica replica = local.host().replica(group.id());
                         if (replica != null
                                 && replica.configuration().voters().contains(local.id())) {

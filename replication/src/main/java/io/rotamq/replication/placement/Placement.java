@@ -91,6 +91,20 @@ public final class Placement {
     }
 
     /**
+     * Whether a peer fails to replicate its own store to a node that holds its lease. If others
+     * succeed, the link between the two is broken, and that node's clients cannot reach its slots.
+     */
+    public boolean missesRunningNode(String peer) {
+        GroupRecord own = topology.groups().get(new GroupName.NodeStore(PeerRecord.nodeOf(peer)));
+        return own != null
+                && own.lagging().stream()
+                        .anyMatch(
+                                other ->
+                                        topology.live().contains(other)
+                                                && !own.damaged().contains(other));
+    }
+
+    /**
      * The voters after a group's next change. At most one is added, so that the old voters stay a
      * majority; a working one is dropped only while all that stay are working. A damaged one goes
      * first, to be added again once it is empty.

@@ -31,7 +31,10 @@ final class FaultHistory {
 
     void add(ReplicaFault fault) {
         boolean inSeries = System.nanoTime() - failedAt < SERIES;
-        failures = isWritable() ? (inSeries ? failures : 0) + 1 : 0;
+        failures =
+                !fault.equals(ReplicaFault.CLOSED) && isWritable()
+                        ? (inSeries ? failures : 0) + 1
+                        : 0;
         failedAt = System.nanoTime();
         proven = fault.damaged();
         latest = new ReplicaFault(fault.reason(), proven || failures >= ATTEMPTS);

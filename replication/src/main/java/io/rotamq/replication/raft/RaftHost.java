@@ -35,8 +35,6 @@ public final class RaftHost implements AutoCloseable {
     private static final long RECONNECT_AFTER = Duration.ofSeconds(5).toNanos();
 
     private static final String UUID_PATTERN = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
-    private static final ReplicaFault CLOSED =
-            new ReplicaFault("Raft closed it, after an error or its removal from the group", false);
 
     private final RaftServer server;
     private final Path directory;
@@ -150,7 +148,9 @@ public final class RaftHost implements AutoCloseable {
         for (Replica replica : replicas()) {
             if (!replica.isRunning()) {
                 history(replica.id())
-                        .add(Objects.requireNonNullElse(replica.machine().fault(), CLOSED));
+                        .add(
+                                Objects.requireNonNullElse(
+                                        replica.machine().fault(), ReplicaFault.CLOSED));
                 release(replica.id());
             }
         }

@@ -8,6 +8,10 @@ import io.rotamq.core.port.StoreException;
  * @param damaged whether it has to be rebuilt, because a restart does not help
  */
 public record ReplicaFault(String reason, boolean damaged) {
+    /** Says nothing about the files: a replica that has moved away ends like this too. */
+    static final ReplicaFault CLOSED =
+            new ReplicaFault("Raft closed it, after an error or its removal from the group", false);
+
     static ReplicaFault of(Throwable failure) {
         return new ReplicaFault(describe(failure), rootCause(failure) instanceof DamageException);
     }

@@ -95,6 +95,40 @@ class PlacementTest {
                 .isTrue();
     }
 
+    @Test
+    void aDamagedVoterLosesItsVoteOnlyIfTheOthersAreAWorkingMajority() {
+        Placement placement = new Placement(topology(3, 3, 0, Set.of()));
+        GroupRecord group = ofThree(Set.of("n1_x"), Set.of());
+
+        assertThat(placement.nextVoters(group, group.voters(), "n0_x", Set.of("n0_x", "n2_x")))
+                .containsOnly("n0_x", "n2_x");
+        assertThat(placement.nextVoters(group, group.voters(), "n0_x", Set.of("n0_x")))
+                .isEqualTo(group.voters());
+    }
+
+    @Test
+    void aSilentPeerMeansABrokenLinkUnlessItIsDownOrDamaged() {
+        Set<String> n1 = Set.of("n1_x");
+        Set<String> all = Set.of("n0_x", "n1_x", "n2_x");
+
+        assertThat(missesRunningNode(all, ofThree(Set.of(), n1))).isTrue();
+        assertThat(missesRunningNode(all, ofThree(Set.of(), Set.of()))).isFalse();
+        assertThat(missesRunningNode(all, ofThree(n1, n1))).isFalse();
+        assertThat(missesRunningNode(Set.of("n0_x", "n2_x"), ofThree(Set.of(), n1))).isFalse();
+    }
+
+    private static boolean missesRunningNode(Set<String> live, GroupRecord own) {
+        Map<String, PeerRecord> peers = topology(3, 3, 0, Set.of()).peers();
+        return new Placement(new Topology(0, peers, live, Set.of(), Set.of(), Map.of(STORE, own)))
+                .missesRunningNode("n0_x");
+    }
+
+    private static GroupRecord ofThree(Set<String> damaged, Set<String> lagging) {
+        Set<String> voters = Set.of("n0_x", "n1_x", "n2_x");
+        return new GroupRecord(
+                STORE, new UUID(0, 0), 1, "n0_x", 0, voters, damaged, "", true, lagging);
+    }
+
     private static GroupRecord joinedByAll(Topology topology) {
         return new GroupRecord(
                 STORE,

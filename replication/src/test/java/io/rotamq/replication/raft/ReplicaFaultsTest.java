@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,6 +108,27 @@ class ReplicaFaultsTest {
             assertThat(put(group.writer(group.peers.get(1)), "k", 1)).isEqualTo("committed");
         }
         eventually().until(() -> writer.store().state() instanceof Store.State.Failed);
+    }
+
+    @Test
+    void aLeaderThatCannotReadItsDatabaseStopsAsDamaged() throws IOException {
+        GroupWriter writer = group.writer(a);
+        assertThat(group.replica(a).verify()).isTrue();
+        assertThat(put(writer, "key", 1000)).isEqualTo("committed");
+        assertThat(group.replica(a).snapshot().join()).isTrue();
+        for (Path file : DurableFiles.list(group.store(a).resolve("db"))) {
+            if (file.toString().endsWith(".sst")) {
+                try (FileChannel table = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    table.write(ByteBuffer.wrap("damage".getBytes(UTF_8)), 4);
+                }
+            }
+        }
+
+        assertThatThrownBy(() -> writer.store().forEach(Store.Kind.MESSAGE, (_, _) -> {}))
+                .isInstanceOf(StoreException.class);
+        eventually().until(() -> !group.replica(a).isRunning());
+        assertThat(group.host(a).fault(group.id).damaged()).isTrue();
+        assertThat(put(group.writer(group.peers.get(1)), "k", 1)).isEqualTo("committed");
     }
 
     @Test

@@ -104,10 +104,46 @@ class DamagedReplicasTest {
                 .until(() -> c.status().leaderless().contains("slot-0"));
         assertThat(a.problem()).contains("is damaged at byte 8", "as soon as a majority");
         assertThat(directory.resolve("a/replication/damaged")).doesNotExist();
+        assertThat(c.status().behindOn("a")).contains("slot-0");
+        assertThatThrownBy(() -> a.backupSlots(directory.resolve("incomplete")))
+                .hasMessageContaining("slot-0 on a is damaged");
 
         nodes.start("b");
         nodes.awaitSettled();
         assertSlotReplicasHold("a", "first", "second");
+    }
+
+    @Test
+    @Tag("full")
+    void theAdviceRecoversAGroupWithTwoDamagedReplicas() throws Exception {
+        startThree();
+        eventually()
+                .until(
+                        () ->
+                                nodes.get("c").replication.status().groups().stream()
+                                        .flatMap(group -> group.replicas().stream())
+                                        .allMatch(replica -> replica.lag() == 0));
+        nodes.stop("a", "b");
+        for (String node : List.of("a", "b")) {
+            flip(file(files(node, "slot-0"), "log_(inprogress_0|0-\\d+)"), 12);
+        }
+        nodes.start("a", "b");
+        eventually().until(() -> nodes.get("a").replication.problem().contains("too few intact"));
+
+        nodes.close();
+        for (String node : List.of("a", "b", "c")) {
+            Files.move(directory.resolve(node), directory.resolve("old-" + node));
+        }
+        Cli.output(
+                "restore",
+                directory.resolve("old-c").toString(),
+                "--set",
+                "node.data=" + directory.resolve("c"));
+        nodes.prefix += "new/";
+        // These nodes have no bootstrap wait, so empty ones would create a cluster at once.
+        nodes.start("c");
+        nodes.start("a", "b");
+        nodes.assertSlotsHold("first");
     }
 
     @Test
@@ -133,7 +169,10 @@ class DamagedReplicasTest {
     private void assertSlotReplicasHold(String node, String... expected) throws IOException {
         Path backup = directory.resolve("backup");
         nodes.get(node).replication.backupSlots(backup);
-        List<Path> slots = DurableFiles.list(backup.resolve(Backup.SLOTS));
+        List<Path> slots =
+                DurableFiles.list(backup.resolve(Backup.SLOTS)).stream()
+                        .filter(copy -> copy.toString().matches(".*/\\d+-of-\\d+"))
+                        .toList();
         assertThat(slots).hasSize(ReplicationNodes.SLOTS);
         for (Path slot : slots) {
             try (RocksDbStore copy =
