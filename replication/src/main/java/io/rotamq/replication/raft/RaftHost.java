@@ -143,8 +143,15 @@ public final class RaftHost implements AutoCloseable {
         return groups;
     }
 
-    /** Stops the replicas that have failed, and starts again those that may recover. */
+    /** Starts again the replicas that may recover, and stops those that have failed. */
     public void restartFailed() throws IOException {
+        faults.forEach(
+                (group, history) -> {
+                    if (!replicas.containsKey(group) && history.isRestartDue()) {
+                        tryStart(group);
+                    }
+                });
+        // Second, so that the caller sees a fault before that of a failed restart replaces it.
         for (Replica replica : replicas()) {
             if (!replica.isRunning()) {
                 history(replica.id())
@@ -154,12 +161,6 @@ public final class RaftHost implements AutoCloseable {
                 release(replica.id());
             }
         }
-        faults.forEach(
-                (group, history) -> {
-                    if (!replicas.containsKey(group) && history.isRestartDue()) {
-                        tryStart(group);
-                    }
-                });
     }
 
     /** Records that a voter's replica has no files, so that it is not started empty. */

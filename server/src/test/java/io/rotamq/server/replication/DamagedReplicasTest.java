@@ -140,9 +140,8 @@ class DamagedReplicasTest {
                 "--set",
                 "node.data=" + directory.resolve("c"));
         nodes.prefix += "new/";
-        // These nodes have no bootstrap wait, so empty ones would create a cluster at once.
-        nodes.start("c");
-        nodes.start("a", "b");
+        nodes.bootstrapWait = Duration.ofDays(1);
+        nodes.start("a", "b", "c");
         nodes.assertSlotsHold("first");
     }
 

@@ -43,6 +43,7 @@ final class ReplicationNodes implements AutoCloseable {
     final Map<String, Member> running = new ConcurrentHashMap<>();
     int replicas = 3;
     Duration rebuildDelay = Duration.ofHours(1);
+    Duration bootstrapWait = Duration.ZERO;
     String prefix = "/" + UUID.randomUUID() + "/";
     private final EtcdProcess etcd;
     private final Path directory;
@@ -78,7 +79,8 @@ final class ReplicationNodes implements AutoCloseable {
                                         rebuildDelay,
                                         new RaftEndpoint("127.0.0.1", 0, null),
                                         port -> "127.0.0.1:" + port,
-                                        storage(name)),
+                                        storage(name),
+                                        bootstrapWait),
                                 registry);
             } catch (IOException e) {
                 registry.close();

@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -35,7 +38,12 @@ public final class CheckpointCheck {
      * @throws IOException if the check could not be made
      */
     public Optional<String> findDamage(Path checkpoint) throws IOException {
-        try (Options options = new Options().setMaxOpenFiles(OPEN_FILES)) {
+        // Without it, a read-only open crashes the process if the manifest tracks a WAL file.
+        Properties asStores = new Properties();
+        asStores.setProperty("track_and_verify_wals_in_manifest", "true");
+        try (DBOptions database = DBOptions.getDBOptionsFromProps(asStores);
+                ColumnFamilyOptions column = new ColumnFamilyOptions();
+                Options options = new Options(database, column).setMaxOpenFiles(OPEN_FILES)) {
             ManifestCheck.verify(checkpoint);
             RocksDB.openReadOnly(options, checkpoint.toString()).close();
             for (Path file : DurableFiles.list(checkpoint)) {
