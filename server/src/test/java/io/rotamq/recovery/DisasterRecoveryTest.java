@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.testkit.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -177,26 +176,24 @@ class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
-    void aClusterOfAnEmptyNodeGivesWayToTheOlderData() throws Exception {
+    void aClusterOfAnEmptyNodeGivesWayToNodesThatWereCutOff() throws Exception {
         start("n1", "n2", "n3");
-        startAnEmptyNodeFirst();
+        cluster.signal("STOP", "n2", "n3");
+        replaceTheFirstNodeAndEtcd();
 
-        cluster.start("n2", "n3");
+        cluster.signal("CONT", "n2", "n3");
 
-        // It has stored nothing, so it joins by itself, at other ports.
-        BrokerProcess rejoining = cluster.running.remove("n1");
-        eventually()
-                .during(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(cluster.ready("n2").text()).startsWith("ready"));
+        // It has stored nothing, so it joins by itself.
+        cluster.awaitReplicated();
         fleet.assertNothingLost();
-        rejoining.kill();
     }
 
     @Test
     @Tag("full")
     void aNodeThatStoredMessagesInTheWrongClusterStopsAndKeepsThem() throws Exception {
         start("n1", "n2", "n3");
-        startAnEmptyNodeFirst();
+        cluster.kill("n2", "n3");
+        replaceTheFirstNodeAndEtcd();
         fleet.storeRetained(cluster.running.get("n1"));
 
         cluster.start("n2", "n3");
@@ -215,8 +212,8 @@ class DisasterRecoveryTest {
         fleet.assertNothingLost();
     }
 
-    private void startAnEmptyNodeFirst() throws Exception {
-        cluster.kill("n1", "n2", "n3");
+    private void replaceTheFirstNodeAndEtcd() throws Exception {
+        cluster.kill("n1");
         cluster.wipe("n1");
         cluster.wipeEtcd();
         cluster.settings.add("cluster.bootstrap-wait=0s");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,6 +34,7 @@ final class RecoveryCluster implements AutoCloseable {
     final List<String> settings = new ArrayList<>();
 
     private final Path directory;
+    private final Map<String, Integer> ports = new HashMap<>();
     private final List<Future<?>> starts = new ArrayList<>();
 
     RecoveryCluster(Path directory) {
@@ -60,6 +63,13 @@ final class RecoveryCluster implements AutoCloseable {
     String[] settingsOf(String node) {
         List<String> all = new ArrayList<>(settings);
         all.add("cluster.node=" + node);
+        // A node that restarts within its process must be found again.
+        for (String listener : List.of("mqtt", "admin")) {
+            all.add(
+                    listener
+                            + ".port="
+                            + ports.computeIfAbsent(node + listener, _ -> FreePort.take()));
+        }
         return all.toArray(String[]::new);
     }
 
@@ -96,6 +106,12 @@ final class RecoveryCluster implements AutoCloseable {
             killed.getLast().close();
         }
         killed.forEach(BrokerProcess::kill);
+    }
+
+    void signal(String name, String... nodes) throws Exception {
+        for (String node : nodes) {
+            Shell.run("kill -" + name + " " + running.get(node).pid(), Map.of());
+        }
     }
 
     void wipe(String... nodes) throws IOException {
