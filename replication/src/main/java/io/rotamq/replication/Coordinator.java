@@ -146,6 +146,7 @@ final class Coordinator implements ControlLoop.Step {
             case LEADS_SLOTS -> slots.isServing();
             case LEADS_NODE_STORES -> stores.isServing();
             case RESTORING -> bootstrap.isRestoring();
+            case STARTING -> stores.isServing() && !stores.hasOpenedOwn();
             case DISK_NEARLY_FULL -> diskNearlyFull;
             case EXPIRED -> false;
         };

@@ -212,16 +212,20 @@ final class GroupLeader {
         }
     }
 
-    /** The store of a removed node, once it has been adopted. */
+    /**
+     * The store of a node that was removed, or has not come back after a restore, once it has been
+     * adopted.
+     */
     private boolean isObsolete(GroupRecord group) {
-        PeerRecord owner =
-                group.name() instanceof GroupName.NodeStore(String node)
-                        ? local.topology().peers().get(node)
-                        : null;
-        return owner != null
-                && local.topology().removed().contains(owner.id())
-                && !local.topology().live().contains(owner.id())
-                && replica.phase() != StorePhase.ACTIVE;
+        if (!(group.name() instanceof GroupName.NodeStore(String node))
+                || replica.phase() == StorePhase.ACTIVE) {
+            return false;
+        }
+        Topology topology = local.topology();
+        PeerRecord owner = topology.peers().get(node);
+        return owner == null
+                || (topology.removed().contains(owner.id())
+                        && !topology.live().contains(owner.id()));
     }
 
     private GroupRecord report(

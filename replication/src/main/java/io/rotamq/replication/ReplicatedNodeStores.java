@@ -45,6 +45,10 @@ final class ReplicatedNodeStores implements NodeStores {
         return local.settings().replicas() > 1 && !fenced.isDone();
     }
 
+    boolean hasOpenedOwn() {
+        return own != null;
+    }
+
     /** Opens this node's store, seeding it if need be; null unless this node leads its group. */
     @Nullable RocksDbStore tryOpenOwn() throws IOException {
         GroupName name = local.settings().ownStore();
@@ -151,7 +155,13 @@ final class ReplicatedNodeStores implements NodeStores {
 
     @Override
     public Set<String> adoptable() {
-        return local.topology().peers().keySet().stream()
+        // After a restore, the owner of a store need not be a peer.
+        return local.topology().groups().keySet().stream()
+                .flatMap(
+                        name ->
+                                name instanceof GroupName.NodeStore(String owner)
+                                        ? Stream.of(owner)
+                                        : Stream.empty())
                 .filter(node -> adoptableReplica(node) != null)
                 .collect(Collectors.toSet());
     }

@@ -20,6 +20,8 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
         LEADS_NODE_STORES,
         /** Started from a backup, so no group may be created empty. */
         RESTORING,
+        /** Has yet to open its own store, so it could not adopt another node's. */
+        STARTING,
         DISK_NEARLY_FULL,
         /** Down for longer than the rebuild delay; set by another node. */
         EXPIRED
@@ -51,7 +53,11 @@ public record PeerRecord(String id, String address, int replicas, Set<Flag> flag
     }
 
     public boolean canLead(GroupName group) {
-        return has(group instanceof GroupName.Slot ? Flag.LEADS_SLOTS : Flag.LEADS_NODE_STORES);
+        return switch (group) {
+            case GroupName.Slot _ -> has(Flag.LEADS_SLOTS);
+            case GroupName.NodeStore(String owner) ->
+                    has(Flag.LEADS_NODE_STORES) && (owner.equals(node()) || !has(Flag.STARTING));
+        };
     }
 
     RecordFields fields() {
