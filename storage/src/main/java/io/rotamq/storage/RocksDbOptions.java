@@ -1,9 +1,9 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.storage.integrity.WalTracking;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Properties;
 import java.util.Set;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -61,10 +61,7 @@ final class RocksDbOptions implements AutoCloseable {
     }
 
     private static DBOptions database(StorageSettings settings) {
-        // Otherwise a missing WAL file goes unnoticed if a later one exists. It has no setter.
-        Properties verifyLogs = new Properties();
-        verifyLogs.setProperty("track_and_verify_wals_in_manifest", "true");
-        return DBOptions.getDBOptionsFromProps(verifyLogs)
+        return WalTracking.options()
                 .setCreateMissingColumnFamilies(true)
                 .setDbWriteBufferSize(settings.writeBuffers())
                 // A rarely written column family must not keep old WAL files for ever.

@@ -5,6 +5,7 @@ import io.rotamq.core.port.Store.Visitor;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.ManifestCheck;
 import io.rotamq.storage.integrity.RecyclableHeaders;
+import io.rotamq.storage.integrity.WalTracking;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ public final class StoreView implements AutoCloseable {
 
     private static StoreView openReadOnly(String path) throws RocksDBException {
         SilentLogger logger = new SilentLogger();
-        DBOptions options = new DBOptions().setMaxOpenFiles(-1);
+        DBOptions options = WalTracking.options().setMaxOpenFiles(-1);
         options.setLogger(logger);
         ColumnFamilyOptions column = new ColumnFamilyOptions();
         List<ColumnFamilyHandle> handles = new ArrayList<>();

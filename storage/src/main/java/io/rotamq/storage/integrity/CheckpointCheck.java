@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyOptions;
@@ -38,10 +37,7 @@ public final class CheckpointCheck {
      * @throws IOException if the check could not be made
      */
     public Optional<String> findDamage(Path checkpoint) throws IOException {
-        // Without it, a read-only open crashes the process if the manifest tracks a WAL file.
-        Properties asStores = new Properties();
-        asStores.setProperty("track_and_verify_wals_in_manifest", "true");
-        try (DBOptions database = DBOptions.getDBOptionsFromProps(asStores);
+        try (DBOptions database = WalTracking.options();
                 ColumnFamilyOptions column = new ColumnFamilyOptions();
                 Options options = new Options(database, column).setMaxOpenFiles(OPEN_FILES)) {
             ManifestCheck.verify(checkpoint);

@@ -3,7 +3,6 @@ package io.rotamq.storage.integrity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.Properties;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -15,7 +14,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -31,10 +29,8 @@ class CheckpointCheckTest {
     @BeforeEach
     void open() throws RocksDBException {
         RocksDB.loadLibrary();
-        Properties asStores = new Properties();
-        asStores.setProperty("track_and_verify_wals_in_manifest", "true");
-        Options options =
-                new Options(DBOptions.getDBOptionsFromProps(asStores), new ColumnFamilyOptions());
+
+        Options options = new Options(WalTracking.options(), new ColumnFamilyOptions());
         rocks = RocksDB.open(options.setCreateIfMissing(true), directory.resolve("db").toString());
         second = rocks.createColumnFamily(new ColumnFamilyDescriptor(new byte[] {'x'}));
     }
