@@ -167,14 +167,15 @@ public final class DataDirectory implements AutoCloseable {
                 || ReplicaDatabase.groupOf(store) != null) {
             return;
         }
-        if (Backup.isFreshlyRestored(store)) {
+        boolean restored = Backup.isFreshlyRestored(store);
+        if (restored) {
             DurableFiles.write(store.resolve(REPLACE), "");
         }
         boolean empty;
         try (RocksDbStore unreplicated = RocksDbStore.open(settings.storage())) {
             empty = Seeding.isEmpty(unreplicated);
         }
-        if (empty) {
+        if (empty && !restored) {
             DurableFiles.delete(store);
         } else {
             DurableFiles.move(store, ownSeed());

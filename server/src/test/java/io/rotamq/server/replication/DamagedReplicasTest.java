@@ -117,7 +117,7 @@ class DamagedReplicasTest {
     @Tag("full")
     void theAdviceRecoversAGroupWithTwoDamagedReplicas() throws Exception {
         startThree();
-        put(nodes.get("c").store, "own");
+
         eventually()
                 .until(
                         () ->
