@@ -87,12 +87,7 @@ final class GroupBootstrap {
         }
         for (GroupName name : List.copyOf(seeds.keySet())) {
             if (name instanceof GroupName.NodeStore(String owner)) {
-                create(
-                        name,
-                        () ->
-                                isFounder()
-                                        || !(awaitsFounder(topology)
-                                                || isRestoring(topology, owner)));
+                create(name, () -> restoresStoreOf(owner, topology));
             }
             discardSeed(name, topology);
         }
@@ -102,20 +97,26 @@ final class GroupBootstrap {
         GroupName name = local.settings().ownStore();
         GroupRecord group = topology.groups().get(name);
         if (local.settings().replicas() > 1) {
-            create(
-                    name,
-                    () ->
-                            hasOwnSeed()
-                                    ? !awaitsFounder(topology)
-                                    : group == null
-                                            || group.isDropped()
-                                            || !mayBeRestored(name, topology));
+            create(name, () -> createsOwnStore(name, topology));
         } else if (group != null
                 && group.voters().contains(local.id())
                 && local.files().hadCleanStop()) {
             // Replication was turned off: the other replicas go stale and must not be adopted.
             local.records().update(group.dropped());
         }
+    }
+
+    private boolean createsOwnStore(GroupName name, Topology topology) {
+        if (hasOwnSeed()) {
+            return !awaitsFounder(topology);
+        }
+        GroupRecord previous = topology.groups().get(name);
+        return previous == null || previous.isDropped() || !mayBeRestored(name, topology);
+    }
+
+    /** After the founder's copy, the owner's own is preferred. */
+    private boolean restoresStoreOf(String owner, Topology topology) {
+        return isFounder() || !(awaitsFounder(topology) || isRestoring(topology, owner));
     }
 
     private boolean isFounder() {
@@ -146,8 +147,7 @@ final class GroupBootstrap {
     }
 
     private boolean createsEmpty(GroupName slot, Topology topology) {
-
-        Optional<String> creator =
+Optional<String> creator =
                 Stream.concat(local.records().placement().of(slot).stream(), live.stream().sorted())
                         .filter(live::contains)
                         .findFirst();
