@@ -147,7 +147,7 @@ final class GroupBootstrap {
     }
 
     private boolean createsEmpty(GroupName slot, Topology topology) {
-Optional<String> creator =
+        Optional<String> creator =
                 Stream.concat(local.records().placement().of(slot).stream(), live.stream().sorted())
                         .filter(live::contains)
                         .findFirst();

@@ -159,7 +159,7 @@ final class ThreeNodes implements AutoCloseable {
     private static String name(ProcessHandle process) {
         try {
             String command = Files.readString(proc(process).resolve("cmdline"));
-            String setting = "\0cluster.node=";
+            String setting = "\0--set=cluster.node=";
             int start = command.indexOf(setting) + setting.length();
             return command.substring(start, command.indexOf('\0', start));
         } catch (IOException e) {

@@ -153,11 +153,15 @@ class ReplicatedStoreTest {
 
         assertThat(group.replica(a).snapshot().join()).isTrue();
 
-        assertThat(
-                        DurableFiles.walk(group.files(a).resolve("current")).stream()
-                                .mapToLong(file -> file.toFile().length())
-                                .sum())
-                .isLessThan(6 << 20);
+        // Ratis may have begun the purge itself, and deletes the files in the background.
+        eventually()
+                .ignoreException(IOException.class)
+                .until(
+                        () ->
+                                DurableFiles.walk(group.files(a).resolve("current")).stream()
+                                        .mapToLong(file -> file.toFile().length())
+                                        .sum(),
+                        bytes -> bytes < 6 << 20);
     }
 
     @Test
