@@ -58,6 +58,11 @@ public final class Broker implements RunningBroker {
     /** After this a node listens although it refuses clients, so that an operator can reach it. */
     private static final Duration ADOPTION_WAIT = Duration.ofSeconds(15);
 
+    private static final String GIVE_UP =
+            ". Start the missing nodes or restore their backups. To give one up, run: rotamq"
+                    + " cluster remove NODE --force --no-wait, or after a restore: rotamq cluster"
+                    + " remove NODE --old-disk";
+
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final Node node;
@@ -350,7 +355,9 @@ public final class Broker implements RunningBroker {
             if (System.nanoTime() - begun > (obstacle == null ? STEP : ADOPTION_WAIT).toNanos()) {
                 LOG.warn(
                         "No client gets in yet: {}",
-                        obstacle == null ? "etcd has not listed the other nodes" : obstacle);
+                        obstacle == null
+                                ? "etcd has not listed the other nodes"
+                                : obstacle + GIVE_UP);
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());

@@ -3,6 +3,8 @@ package io.rotamq.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Wait;
 import io.rotamq.server.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,8 +53,14 @@ final class Shell {
         command.addAll(BrokerLauncher.forTests(Main.class).command());
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(variables);
-        Process process = builder.start();
-        String output = process.inputReader().readAllAsString();
-        assertThat(process.waitFor()).as("%s: %s", script, output).isZero();
+        Path output = Files.createTempFile("rotamq-shell", ".txt");
+        Child shell = new Child(builder, output);
+        try {
+            assertThat(shell.awaitStatus(Wait.LIMIT)).as("%s: %s", script, shell.output()).isZero();
+        } finally {
+            shell.handle().descendants().forEach(ProcessHandle::destroyForcibly);
+            shell.kill();
+            Files.delete(output);
+        }
     }
 }

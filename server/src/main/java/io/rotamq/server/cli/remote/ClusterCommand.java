@@ -77,8 +77,16 @@ final class ClusterCommand implements Callable<Integer> {
         @Option(
                 names = "--old-disk",
                 description =
-                        "Keep the node, and give up the slots that only its replaced disk held.")
+                        "Keep the node, and give up what only its replaced disk or missing backup"
+                                + " held.")
         private boolean oldDisk;
+
+        @Option(
+                names = "--no-wait",
+                description =
+                        "Return once the removal is recorded. Replicas without a majority cannot"
+                                + " move.")
+        private boolean noWait;
 
         Remove(CommandContext context) {
             super(context);
@@ -96,6 +104,10 @@ final class ClusterCommand implements Callable<Integer> {
                     Map.of("force", String.valueOf(force), "old-disk", String.valueOf(oldDisk)));
             if (oldDisk) {
                 context.out().println("The old disk of " + node + " is given up");
+                return;
+            }
+            if (noWait) {
+                context.out().println("The removal of " + node + " is recorded");
                 return;
             }
             String shown = "";
