@@ -1,6 +1,7 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.strategy.RoutingKeys;
@@ -8,8 +9,11 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,17 @@ public final class Stream {
     private final List<PartitionWriter> partitions;
     private volatile boolean degraded;
 
+    /** The stream itself, if this is its view while groups become durable. */
+    private final @Nullable Stream base;
+
+    /** The groups of a view that get its messages from the stream alone. */
+    private final Set<String> bypassed;
+
+    private volatile @Nullable Stream view;
+
+    /** Guarded by the monitor. */
+    private int cutovers;
+
     public Stream(
             StreamDefinition definition,
             StreamShard home,
@@ -38,6 +53,58 @@ public final class Stream {
         this.shard = loop.index();
         this.keys = new RoutingKeys(definition.key());
         this.partitions = List.copyOf(partitions);
+        this.base = null;
+        this.bypassed = Set.of();
+    }
+
+    private Stream(Stream base, List<PartitionWriter> partitions, Set<String> bypassed) {
+        this.host = base.host;
+        this.postedBytes = base.postedBytes;
+        this.loop = base.loop;
+        this.shard = base.shard;
+        this.keys = base.keys;
+        this.partitions = partitions;
+        this.base = base;
+        this.bypassed = bypassed;
+    }
+
+    /** What a publish must use for all its steps: one read decides where its message goes. */
+    Stream current() {
+        Stream during = view;
+        return during == null ? this : during;
+    }
+
+    /**
+     * From now on publishes bypass these groups, and append through the wrapped writers.
+     *
+     * @return the writers that earlier publishes use
+     */
+    synchronized List<PartitionWriter> beginCutover(
+            Set<String> groups, UnaryOperator<PartitionWriter> wrap) {
+        Stream before = current();
+        Set<String> all = new HashSet<>(before.bypassed);
+        all.addAll(groups);
+        cutovers++;
+        view = new Stream(this, before.partitions.stream().map(wrap).toList(), all);
+        return before.partitions;
+    }
+
+    synchronized void endCutover() {
+        if (--cutovers == 0) {
+            view = null;
+        }
+    }
+
+    /** The routes of a captured message, without the groups that are becoming durable. */
+    public Routes.Match liveRoutes(Routes.Match match) {
+        if (base == null) {
+            return match;
+        }
+        Routes.Match live = match;
+        for (String group : bypassed) {
+            live = live.without(group);
+        }
+        return live;
     }
 
     /**
@@ -45,7 +112,9 @@ public final class Stream {
      * publisher will repeat.
      */
     public boolean refuses(Message message) {
-        return degraded && message.qos() > 0 && writerOf(keys.keyOf(message)).isRefusing();
+        return (base == null ? degraded : base.degraded)
+                && message.qos() > 0
+                && writerOf(keys.keyOf(message)).isRefusing();
     }
 
     /** Brings {@link #refuses} up to date. */

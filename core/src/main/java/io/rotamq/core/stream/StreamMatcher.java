@@ -30,6 +30,6 @@ public final class StreamMatcher {
     }
 
     private void collect(Stream stream) {
-        found = stream;
+        found = stream.current();
     }
 }
