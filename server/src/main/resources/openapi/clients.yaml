@@ -2,12 +2,12 @@ paths:
   /api/v1/clients:
     get:
       operationId: listClients
-      summary: List the sessions of all nodes
+      summary: List the sessions of all nodes; a search matches client identifiers and user names
       parameters:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
-        - {name: state, in: query, schema: {type: string, enum: [all, connected, offline]}}
+        - {name: state, in: query, schema: {type: string, enum: [all, connected, offline, rate-limited]}}
       responses:
         "200":
           description: OK
@@ -36,6 +36,12 @@ paths:
                 required: [subscriptions, unreachable]
                 properties:
                   subscriptions: {type: array, items: {$ref: "#/components/schemas/ClientSubscription"}}
+                  listener: {type: [string, "null"]}
+                  certificate: {type: [string, "null"], description: The subject of the client certificate}
+                  queued-bytes: {type: integer, description: The memory of queued and in-flight messages}
+                  traffic: {$ref: "#/components/schemas/ClientTraffic"}
+                  drops: {type: object, additionalProperties: {type: integer}}
+                  refusals: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
     delete:
       operationId: deleteSession
@@ -60,6 +66,25 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ClientChange"}
+  /api/v1/refusals:
+    get:
+      operationId: listRefusals
+      summary: List recent refused logins, subscriptions and publishes, newest first
+      parameters:
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/limit"
+        - {name: operation, in: query, schema: {type: string, enum: [all, connect, subscribe, publish]}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, unreachable]
+                properties:
+                  items: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
+                  unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
     ClientState:
@@ -76,6 +101,34 @@ components:
         queued: {type: integer}
         in-flight: {type: integer}
         window: {type: integer}
+        login: {type: [string, "null"], description: "anonymous, unverified, password, token, certificate or http"}
+        connected-at: {type: [string, "null"], format: date-time}
+        disconnected-at: {type: [string, "null"], format: date-time}
+        disconnect-reason: {type: [string, "null"]}
+        disconnect-detail: {type: [string, "null"]}
+        rate-limited: {type: [boolean, "null"]}
+    ClientTraffic:
+      type: object
+      description: Messages and payload bytes of the current or last connection, seen from the broker
+      required: [messages-received, bytes-received, messages-sent, bytes-sent]
+      properties:
+        messages-received: {type: integer}
+        bytes-received: {type: integer}
+        messages-sent: {type: integer}
+        bytes-sent: {type: integer}
+    ClientRefusal:
+      type: object
+      required: [time, node, operation, client-id, username, address, reason, detail, count]
+      properties:
+        time: {type: string, format: date-time}
+        node: {type: string}
+        operation: {type: string, enum: [connect, subscribe, publish]}
+        client-id: {type: string}
+        username: {type: [string, "null"]}
+        address: {type: [string, "null"]}
+        reason: {type: string}
+        detail: {type: string}
+        count: {type: integer}
     ClientSummary:
       allOf: [{$ref: "#/components/schemas/ClientState"}]
       type: object

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,10 @@ public final class NodeAdmin {
 
     public ShardAdmin shard(int index) {
         return shards.apply(index);
+    }
+
+    public List<ShardAdmin> shards() {
+        return IntStream.range(0, shard(0).shardCount()).mapToObj(shards).toList();
     }
 
     /** The shard to ask about a client; for an unknown one, a shard that will not find it. */

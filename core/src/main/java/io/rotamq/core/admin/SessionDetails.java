@@ -1,13 +1,35 @@
 package io.rotamq.core.admin;
 
+import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.Traffic;
+import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A session with its subscriptions. */
-public record SessionDetails(SessionStatus status, List<Options> subscriptions) {
+/**
+ * A session with its subscriptions.
+ *
+ * @param activity null in the answer of a node that runs an earlier release
+ */
+public record SessionDetails(
+        SessionStatus status, List<Options> subscriptions, @Nullable Activity activity) {
+    /**
+     * What the client has done here. Internal.
+     *
+     * @param traffic of its current connection, or else its last
+     */
+    public record Activity(
+            @Nullable String listener,
+            @Nullable String certificate,
+            long queuedBytes,
+            Traffic traffic,
+            Map<String, Long> drops) {}
+
     /** One subscription, as it was granted. */
     public record Options(
             String filter,
@@ -21,7 +43,21 @@ public record SessionDetails(SessionStatus status, List<Options> subscriptions) 
     public static SessionDetails of(SessionEntry entry) {
         return new SessionDetails(
                 SessionStatus.of(entry),
-                entry.session().subscriptions().stream().map(SessionDetails::options).toList());
+                entry.session().subscriptions().stream().map(SessionDetails::options).toList(),
+                activity(entry));
+    }
+
+    private static Activity activity(SessionEntry entry) {
+        Identity identity = entry.session().identity();
+        AttachedClient client = entry.client();
+        Disconnection last = entry.lastDisconnection();
+        Traffic earlier = last == null ? Traffic.NONE : last.traffic();
+        return new Activity(
+                identity.hasConnection() ? identity.connection().listener() : null,
+                identity.connection().certificateSubject(),
+                entry.session().heldBytes(),
+                client == null ? earlier : client.traffic(),
+                entry.drops());
     }
 
     private static Options options(Subscription subscription) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.admin;
 
+import io.rotamq.core.client.Refusal;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.lifecycle.AttachedClient;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an operator's requests on one shard. Callable from any thread; callbacks run on the shard,
@@ -86,6 +88,20 @@ public final class ShardAdmin {
                                                         member -> member.recipient().clientId(),
                                                         Member::backlog,
                                                         Long::sum))));
+    }
+
+    int shardCount() {
+        return loop.settings().shards();
+    }
+
+    /** The recent refusals of one client, or with null of all. */
+    public void refusals(@Nullable String clientId, Consumer<List<Refusal>> then) {
+        loop.execute(
+                () ->
+                        then.accept(
+                                clientId == null
+                                        ? sessions.refusals().all()
+                                        : sessions.refusals().of(clientId)));
     }
 
     /** Closes the connection; the will and the session expiry apply as if it had been lost. */

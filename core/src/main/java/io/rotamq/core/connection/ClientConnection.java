@@ -1,5 +1,8 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.client.DisconnectReason;
+import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.Traffic;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -62,6 +65,7 @@ public final class ClientConnection implements AttachedClient {
     /** Packets received while the CONNACK is pending; else null. */
     private @Nullable Deque<Packet> buffered;
 
+    private DisconnectReason closeReason = DisconnectReason.TCP_CLOSED;
     private boolean closed;
     private boolean removed;
 
@@ -152,6 +156,7 @@ public final class ClientConnection implements AttachedClient {
         if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
             peer.will = null;
         }
+        closeReason = DisconnectReason.ofClient(disconnect.reasonCode());
         close();
     }
 
@@ -337,6 +342,7 @@ public final class ClientConnection implements AttachedClient {
         if (state != null && !closed && reasonCode != ReasonCode.SERVER_SHUTTING_DOWN) {
             loop.meter().refuse(Operation.CONNECTION, reasonCode, state.identity, reason);
         }
+        closeReason = DisconnectReason.of(reasonCode, reason);
         sendDisconnect(reasonCode, reason);
         close();
     }
@@ -347,8 +353,14 @@ public final class ClientConnection implements AttachedClient {
     }
 
     @Override
+    public Traffic traffic() {
+        return transport.traffic();
+    }
+
+    @Override
     public void takenOver() {
-        sendDisconnect(ReasonCode.SESSION_TAKEN_OVER, "the same client identifier connected again");
+        closeReason = DisconnectReason.TAKEN_OVER;
+        sendDisconnect(ReasonCode.SESSION_TAKEN_OVER, closeReason.detail());
         if (!closed) {
             closed = true;
             transport.close();
@@ -376,7 +388,9 @@ public final class ClientConnection implements AttachedClient {
         ConnectionState peer = state;
         state = null;
         if (peer != null) {
-            sessions.disconnected(peer.entry, peer.will, takenOver);
+            Disconnection how =
+                    new Disconnection(loop.clock().wallMillis(), closeReason, traffic());
+            sessions.disconnected(peer.entry, peer.will, takenOver, how);
         }
     }
 }

@@ -7,7 +7,6 @@ import io.rotamq.core.lifecycle.Login;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
@@ -29,7 +28,6 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UnsupportedVersionException;
 import io.rotamq.mqtt.Will;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,9 +80,9 @@ public final class ConnectHandler {
         }
         String clientId =
                 connect.clientId().isEmpty() ? directory.newClientId() : connect.clientId();
-        AccessToken token = ((Authenticator.Result.Accepted) result).token();
-        String username = token == null ? connect.username() : token.username();
-        Identity identity = new Identity(clientId, username, info, token);
+        Identity identity =
+                ((Authenticator.Result.Accepted) result)
+                        .identify(clientId, connect.username(), info);
         Will will = connect.will();
         String denial =
                 will == null ? null : TopicPermissions.denial(authorizer, identity, will.topic());
@@ -111,14 +109,14 @@ public final class ConnectHandler {
 
     /** The will records its user, to be authorised again when it is due. */
     private static Connect withWill(Connect connect, Identity client, @Nullable Will will) {
-        String user = Objects.requireNonNullElse(client.username(), "");
+
         return new Connect(
                 connect.version(),
                 connect.clientId(),
                 connect.cleanStart(),
                 connect.keepAlive(),
                 connect.properties(),
-                will == null ? null : will.withUsername(user),
+                will == null ? null : will.withUsername(client.principal()),
                 connect.username(),
                 connect.password());
     }

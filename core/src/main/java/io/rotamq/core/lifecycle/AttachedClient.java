@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.Traffic;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
@@ -25,5 +26,9 @@ public interface AttachedClient {
     /** Null once the connection has closed. */
     default @Nullable ProtocolVersion version() {
         return null;
+    }
+
+    default Traffic traffic() {
+        return Traffic.NONE;
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
@@ -7,6 +8,7 @@ import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.publish.SessionCommits;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Will;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A session with its connection, delayed will, timers and ownership. Owned by its shard. */
@@ -27,6 +29,12 @@ public final class SessionEntry {
 
     /** Set while deliveries of a revoked subscription may still be in flight. */
     boolean checkOnDisconnect;
+
+    /** Wall-clock milliseconds; 0 if the client has not connected to this process. */
+    long connectedAt;
+
+    @Nullable Disconnection lastDisconnection;
+    @Nullable DropCount drops;
 
     private @Nullable Registration registration;
     private @Nullable Runnable deferredWillClaim;
@@ -100,7 +108,7 @@ public final class SessionEntry {
     }
 
     /** Wall-clock milliseconds, or {@link SessionRecord#CONNECTED}. */
-    long offlineSince() {
+    public long offlineSince() {
         return session.state().record().offlineSince();
     }
 
@@ -148,5 +156,20 @@ public final class SessionEntry {
 
     public void snapshots(Snapshots sent) {
         snapshots = sent;
+    }
+
+    /** When its latest connection began, in wall-clock milliseconds; 0 if that is unknown. */
+    public long connectedAt() {
+        return connectedAt;
+    }
+
+    /** Null if no connection to this process has ended. */
+    public @Nullable Disconnection lastDisconnection() {
+        return lastDisconnection;
+    }
+
+    /** The messages for this client that were dropped here, by reason. */
+    public Map<String, Long> drops() {
+        return DropCount.byLabel(drops);
     }
 }

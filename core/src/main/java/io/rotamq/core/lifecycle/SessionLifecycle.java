@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
@@ -25,6 +26,7 @@ public final class SessionLifecycle {
     private final WillScheduler wills;
     private final SessionAuthorization authorization;
     private final Map<String, SessionEntry> entries = new HashMap<>();
+    private final RecentRefusals refusals = new RecentRefusals();
 
     /** Per client, the number of ended sessions whose deletion is not committed. */
     private final Map<String, Integer> ending = new HashMap<>();
@@ -42,6 +44,7 @@ public final class SessionLifecycle {
         this.factory = factory;
         this.wills = wills;
         this.authorization = authorization;
+        loop.meter().observe(new ClientActivity(entries, refusals, loop.clock()));
     }
 
     /** A client's session, and the Session Present flag of its CONNACK. */
@@ -60,6 +63,10 @@ public final class SessionLifecycle {
 
     public WillScheduler wills() {
         return wills;
+    }
+
+    public RecentRefusals refusals() {
+        return refusals;
     }
 
     public @Nullable SessionEntry find(String clientId) {
@@ -117,6 +124,7 @@ public final class SessionLifecycle {
             entry.session().transfer().inheritDeduplication(previous.session());
         }
         entry.client = client;
+        entry.connectedAt = loop.clock().wallMillis();
         entry.credentialVersion = login.credentialVersion();
         entry.session().identify(login.identity());
         entry.cancelExpiry();
@@ -165,7 +173,9 @@ public final class SessionLifecycle {
      * @param will null after a normal DISCONNECT
      * @param takenOver whether the same client is connecting again, so nothing is redispatched
      */
-    public void disconnected(SessionEntry entry, @Nullable Will will, boolean takenOver) {
+    public void disconnected(
+            SessionEntry entry, @Nullable Will will, boolean takenOver, Disconnection how) {
+        entry.lastDisconnection = how;
         Session session = entry.session();
         entry.client = null;
         if (will == null) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.core.client.LoginGrant;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,29 @@ public interface Authenticator {
     sealed interface Result {
         Result ACCEPTED = new Accepted();
 
-        record Accepted(@Nullable AccessToken token) implements Result {
+        /** Without a {@code grant}, the token or else the name in CONNECT is taken as it is. */
+        record Accepted(@Nullable AccessToken token, @Nullable LoginGrant grant) implements Result {
             public Accepted() {
                 this(null);
+            }
+
+            public Accepted(@Nullable AccessToken token) {
+                this(token, null);
+            }
+
+            /** The identity of the client that sent this user name. */
+            public Identity identify(
+                    String clientId, @Nullable String claimed, ConnectionInfo info) {
+                String name = token == null ? claimed : token.username();
+                if (grant == null) {
+                    return new Identity(clientId, name, info, token);
+                }
+                return new Identity(
+                        clientId,
+                        grant.username() == null ? name : grant.username(),
+                        info,
+                        token,
+                        grant);
             }
         }
 

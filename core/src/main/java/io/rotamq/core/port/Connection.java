@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.core.client.Traffic;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
@@ -100,5 +101,10 @@ public interface Connection {
     /** Whether an MQTT 3 peer is a bridge, which implies No Local and Retain As Published. */
     default boolean isBridge() {
         return false;
+    }
+
+    /** The messages so far. */
+    default Traffic traffic() {
+        return Traffic.NONE;
     }
 }

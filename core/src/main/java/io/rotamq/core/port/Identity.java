@@ -1,17 +1,42 @@
 package io.rotamq.core.port;
 
+import io.rotamq.core.client.LoginGrant;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Who a client is, for authorisation and the log. */
+/**
+ * Who a client is, for authorisation and the log.
+ *
+ * @param grant of an {@linkplain #offline offline} identity, only the rules are known
+ */
 public record Identity(
         String clientId,
         @Nullable String username,
         ConnectionInfo connection,
-        @Nullable AccessToken token)
+        @Nullable AccessToken token,
+        LoginGrant grant)
         implements LogSubject {
     private static final ConnectionInfo NO_CONNECTION = new ConnectionInfo("", "", null);
+
+    /** No user name contains it [MQTT-1.5.4-2]. */
+    private static final char RULES_SEPARATOR = '\0';
+
+    public Identity(
+            String clientId,
+            @Nullable String username,
+            ConnectionInfo connection,
+            @Nullable AccessToken token) {
+        this(clientId, username, connection, token, grantOf(username, token));
+    }
+
+    private static LoginGrant grantOf(@Nullable String username, @Nullable AccessToken token) {
+        if (token != null) {
+            return LoginGrant.TOKEN;
+        }
+        return username == null ? LoginGrant.ANONYMOUS : LoginGrant.UNVERIFIED;
+    }
 
     public Identity(String clientId, @Nullable String username, ConnectionInfo connection) {
         this(clientId, username, connection, null);
@@ -20,11 +45,27 @@ public record Identity(
     /**
      * The identity of a recovered or migrated session whose client has not connected here.
      *
-     * @param username null or empty for an anonymous client
+     * @param principal from {@link #principal}; null or empty for an anonymous client
      */
-    public static Identity offline(String clientId, @Nullable String username) {
-        boolean anonymous = username == null || username.isEmpty();
-        return new Identity(clientId, anonymous ? null : username, NO_CONNECTION);
+    public static Identity offline(String clientId, @Nullable String principal) {
+        String text = Objects.requireNonNullElse(principal, "");
+        int end = text.indexOf(RULES_SEPARATOR);
+        String name = end < 0 ? text : text.substring(0, end);
+        Identity named = new Identity(clientId, name.isEmpty() ? null : name, NO_CONNECTION);
+        if (end < 0) {
+            return named;
+        }
+        LoginGrant grant = new LoginGrant(named.grant.method(), null, text.substring(end + 1), 0);
+        return new Identity(clientId, named.username, NO_CONNECTION, null, grant);
+    }
+
+    /**
+     * The user name and the rules of the login, as sessions and wills store them. Without rules it
+     * is the name alone, which every release reads.
+     */
+    public String principal() {
+        String name = Objects.requireNonNullElse(username, "");
+        return grant.rules() == null ? name : name + RULES_SEPARATOR + grant.rules();
     }
 
     /** False for an {@linkplain #offline offline} identity. */

@@ -38,6 +38,15 @@ public final class Meter {
     private final EventLog events;
     private final Tracer tracer;
     private final LatencyRecorder latencies = new LatencyRecorder();
+    private @Nullable ClientObserver clients;
+
+    /** Told of what concerns single clients, on the shard. Internal. */
+    public interface ClientObserver {
+        void dropped(String clientId, DropReason reason);
+
+        void refused(
+                Operation operation, ReasonCode code, Identity client, @Nullable Object detail);
+    }
 
     /** A meter that logs nothing. */
     public Meter() {
@@ -120,6 +129,9 @@ public final class Meter {
             @Nullable String client,
             Object detail) {
         countDrop(reason, 1, subject, detail);
+        if (client != null && clients != null) {
+            clients.dropped(client, reason);
+        }
         if (tracer.watches(message, client)) {
             traceDrop(reason, 1, subject, detail).message(message).client(client).record();
         }
@@ -176,6 +188,9 @@ public final class Meter {
         int i = index(operation, code);
         refusals.setOpaque(i, refusals.getPlain(i) + 1);
         events.report(REFUSAL_EVENTS.get(i), subject, 1, detail);
+        if (clients != null && subject instanceof Identity client) {
+            clients.refused(operation, code, client, detail);
+        }
         if (tracer.isOn() && operation != Operation.PUBLISH) { // a refused publish is a drop
             EventBuilder event = tracer.event(TraceEvent.Step.REFUSE);
             subject.logFields(event::subject);
@@ -242,5 +257,10 @@ public final class Meter {
         boolean expected =
                 code == ReasonCode.SESSION_TAKEN_OVER || code == ReasonCode.KEEP_ALIVE_TIMEOUT;
         return new EventType(operation.event(), code.name().toLowerCase(Locale.ROOT), !expected);
+    }
+
+    /** Before the shard runs. */
+    public void observe(ClientObserver observer) {
+        clients = observer;
     }
 }

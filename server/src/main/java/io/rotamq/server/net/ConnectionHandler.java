@@ -16,6 +16,7 @@ import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -195,6 +196,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     void receive(Packet packet) {
         packetsRead++;
+        if (packet instanceof Publish publish) {
+            connection.countReceived(publish);
+        }
         Client current = client;
         if (current != null && !(packet instanceof Connect connect && startsPrecheck(connect))) {
             current.receive(packet);

@@ -3,6 +3,7 @@ package io.rotamq.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.rotamq.core.client.Traffic;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
@@ -36,6 +37,10 @@ final class MqttConnection implements Connection {
     private @Nullable PacketEncoder encoder;
 
     private long closesAt;
+    private long messagesReceived;
+    private long bytesReceived;
+    private long messagesSent;
+    private long bytesSent;
 
     /** The pending bytes currently counted in {@link OutboundMemory}. */
     private long counted;
@@ -131,6 +136,8 @@ final class MqttConnection implements Connection {
             return;
         }
         byte[] payload = publish.payload();
+        messagesSent++;
+        bytesSent += payload.length;
         ByteBuf out = null;
         int start = 0;
         try {
@@ -313,6 +320,16 @@ final class MqttConnection implements Connection {
                         ? text(address)
                         : "unknown";
         return new ConnectionInfo(listener, remote, certificateSubject());
+    }
+
+    void countReceived(Publish publish) {
+        messagesReceived++;
+        bytesReceived += publish.payload().length;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return new Traffic(messagesReceived, bytesReceived, messagesSent, bytesSent);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rotamq.server.security;
 
+import io.rotamq.core.client.LoginGrant;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * results, so it never blocks the loop: {@link PasswordChecks} run first.
  */
 final class PasswordAuthenticator implements Authenticator {
+    private static final Result VERIFIED = new Result.Accepted(null, LoginGrant.PASSWORD);
     private static final Result NO_STRANGERS =
             new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required");
     private static final Result WRONG =
@@ -46,7 +48,7 @@ final class PasswordAuthenticator implements Authenticator {
         }
         byte[] password = connect.password();
         boolean right = password != null && users.isVerified(name, password);
-        return right ? Result.ACCEPTED : WRONG;
+        return right ? VERIFIED : WRONG;
     }
 
     @Override

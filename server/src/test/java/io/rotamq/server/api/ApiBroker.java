@@ -47,6 +47,10 @@ final class ApiBroker implements AutoCloseable {
         }
     }
 
+    ApiBroker(Configuration configuration) throws StartException {
+        broker = Broker.start(configuration);
+    }
+
     static Configuration configuration(String... settings) throws ConfigurationException {
         Stream<String> defaults =
                 Stream.of(

@@ -3,6 +3,7 @@ package io.rotamq.server.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.client.LoginGrant;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
@@ -24,6 +25,8 @@ class PasswordAuthenticatorTest {
     private static final ConnectionInfo CERTIFIED =
             new ConnectionInfo("tls", "127.0.0.1:1", "CN=device");
 
+    private static final Result VERIFIED = new Result.Accepted(null, LoginGrant.PASSWORD);
+
     @TempDir Path directory;
     private Users users;
 
@@ -36,8 +39,7 @@ class PasswordAuthenticatorTest {
 
     @Test
     void acceptsAUserWithTheRightPassword() {
-        assertThat(result(users, false, connect("alice", "secret"), PLAIN))
-                .isEqualTo(Result.ACCEPTED);
+        assertThat(result(users, false, connect("alice", "secret"), PLAIN)).isEqualTo(VERIFIED);
     }
 
     @Test
@@ -77,7 +79,7 @@ class PasswordAuthenticatorTest {
         PasswordAuthenticator authenticator = new PasswordAuthenticator(users, false, true);
         Connect connect = connect("alice", "secret");
 
-        assertThat(authenticator.authenticate(connect, PLAIN)).isNotEqualTo(Result.ACCEPTED);
+        assertThat(authenticator.authenticate(connect, PLAIN)).isInstanceOf(Result.Refused.class);
     }
 
     @Test
@@ -90,7 +92,7 @@ class PasswordAuthenticatorTest {
         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
 
         assertThat(new PasswordAuthenticator(users, false, true).authenticate(connect, PLAIN))
-                .isEqualTo(Result.ACCEPTED);
+                .isEqualTo(VERIFIED);
         assertThat(checks.begin(connect, () -> true, done::countDown)).isFalse();
         assertThat(checks.begin(connect(null, null), () -> true, done::countDown)).isFalse();
     }

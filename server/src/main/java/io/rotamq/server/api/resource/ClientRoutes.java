@@ -5,6 +5,8 @@ import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.admin.SessionDetails;
 import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
+import io.rotamq.core.client.Refusal;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
@@ -17,30 +19,40 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.Page;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lists, disconnects and deletes the sessions of all nodes. */
+/** Lists, disconnects and deletes the sessions of all nodes, and lists their refusals. */
 public final class ClientRoutes implements ApiModule {
     private static final String CLIENT = "/api/v1/client";
+    private static final int REFUSALS_PER_CLIENT = 10;
     private final NodeAdmin admin;
     private final SessionReader sessions;
     private final NodeQuery<Selection, NodePage> list;
     private final NodeQuery<String, Found> find;
     private final NodeQuery<String, Outcome> disconnect;
     private final NodeQuery<String, Outcome> delete;
+    private final NodeQuery<Selection, Refused> refusals;
 
     record Selection(PageRequest page, String state) {}
 
     record NodePage(List<SessionStatus> items, long total, @Nullable String end) {}
 
-    /** None or one. */
-    record Found(List<SessionDetails> sessions) {}
+    /** No session or one. An earlier release reports no refusals. */
+    record Found(List<SessionDetails> sessions, @Nullable List<Refusal> refusals) {}
+
+    record Refused(List<Refusal> items) {}
+
+    record RefusalList(List<ObjectNode> items, List<String> unreachable) {}
 
     record Changed(String clientId, String node, List<String> unreachable) {}
 
@@ -53,7 +65,14 @@ public final class ClientRoutes implements ApiModule {
                         "client",
                         String.class,
                         Found.class,
-                        id -> new Found(sessions.read(List.of(id), SessionDetails::of)));
+                        id ->
+                                new Found(
+                                        sessions.read(List.of(id), SessionDetails::of),
+                                        sessions.refusals(id).stream()
+                                                .limit(REFUSALS_PER_CLIENT)
+                                                .toList()));
+        this.refusals =
+                nodes.register("refusals", Selection.class, Refused.class, this::localRefusals);
         this.disconnect =
                 nodes.register(
                         "disconnect",
@@ -72,6 +91,7 @@ public final class ClientRoutes implements ApiModule {
     public List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/clients", this::list),
+                Route.get("/api/v1/refusals", this::refusals),
                 Route.get(CLIENT, request -> show(request.required("id"))),
                 Route.delete(CLIENT, request -> change(delete, request.required("id"))),
                 Route.post(
@@ -93,7 +113,9 @@ public final class ClientRoutes implements ApiModule {
         Answers<NodePage> answers =
                 list.askAll(
                         new Selection(
-                                paging, request.choice("state", "all", "connected", "offline")));
+                                paging,
+                                request.choice(
+                                        "state", "all", "connected", "offline", "rate-limited")));
         PageCollector<ObjectNode> page = new PageCollector<>(paging);
         answers.byNode()
                 .forEach(
@@ -110,28 +132,80 @@ public final class ClientRoutes implements ApiModule {
         return new Page(page.items(), total, page.nextCursor(), answers.unreachable());
     }
 
-    /** Unless it selects by state, the shards read only the sessions on the page. */
+    /** Unless it searches or selects by state, the shards read only the sessions on the page. */
     private NodePage localPage(Selection selection) throws ApiException {
         PageCollector<String> page = new PageCollector<>(selection.page());
-        List<String> candidates = new ArrayList<>();
-        Consumer<String> sink =
-                selection.state().equals("all") ? id -> page.add(id, id) : candidates::add;
-        admin.forEachClientId(
-                id -> {
-                    if (selection.page().matches(id)) {
-                        sink.accept(id);
-                    }
-                });
-        boolean connected = selection.state().equals("connected");
-        for (var session :
-                sessions.read(
-                        candidates, entry -> Map.entry(entry.clientId(), entry.client() != null))) {
-            if (session.getValue() == connected) {
-                page.add(session.getKey(), session.getKey());
-            }
+        if (selection.state().equals("all") && selection.page().search().isEmpty()) {
+            admin.forEachClientId(id -> page.add(id, id));
+        } else {
+            List<String> candidates = new ArrayList<>();
+            admin.forEachClientId(candidates::add);
+            sessions.read(candidates, entry -> select(selection, entry))
+                    .forEach(selected -> selected.ifPresent(id -> page.add(id, id)));
         }
         return new NodePage(
                 sessions.read(page.items(), SessionStatus::of), page.total(), page.end());
+    }
+
+    private static Optional<String> select(Selection selection, SessionEntry entry) {
+        boolean inState =
+                switch (selection.state()) {
+                    case "connected" -> entry.client() != null;
+                    case "offline" -> entry.client() == null;
+                    case "rate-limited" -> false;
+                    default -> true;
+                };
+        return inState
+                        && matches(
+                                selection.page(),
+                                entry.clientId(),
+                                entry.session().identity().username())
+                ? Optional.of(entry.clientId())
+                : Optional.empty();
+    }
+
+    private static boolean matches(PageRequest page, @Nullable String... names) {
+        return Stream.of(names).filter(Objects::nonNull).anyMatch(page::matches);
+    }
+
+    private RefusalList refusals(ApiRequest request) throws ApiException {
+        PageRequest page = PageRequest.of(request);
+        String operation = request.choice("operation", "all", "connect", "subscribe", "publish");
+        Answers<Refused> answers = refusals.askAll(new Selection(page, operation));
+        return new RefusalList(
+                newestFirst(answers, Refused::items).limit(page.limit()).toList(),
+                answers.unreachable());
+    }
+
+    private Refused localRefusals(Selection selection) throws ApiException {
+        PageRequest page = selection.page();
+        return new Refused(
+                sessions.refusals(null).stream()
+                        .filter(
+                                each ->
+                                        List.of("all", each.operation())
+                                                .contains(selection.state()))
+                        .filter(
+                                each ->
+                                        matches(
+                                                page,
+                                                each.clientId(),
+                                                each.username(),
+                                                each.address()))
+                        .limit(page.limit())
+                        .toList());
+    }
+
+    private static <A> Stream<ObjectNode> newestFirst(
+            Answers<A> answers, Function<A, List<Refusal>> refusals) {
+        List<Map.Entry<String, Refusal>> all = new ArrayList<>();
+        answers.byNode()
+                .forEach(
+                        (node, answer) ->
+                                refusals.apply(answer)
+                                        .forEach(each -> all.add(Map.entry(node, each))));
+        all.sort(Map.Entry.comparingByValue(Comparator.comparingLong(Refusal::time).reversed()));
+        return all.stream().map(each -> view(each.getKey(), each.getValue()));
     }
 
     private ObjectNode show(String id) throws ApiException {
@@ -141,16 +215,18 @@ public final class ClientRoutes implements ApiModule {
             for (SessionDetails session : node.getValue().sessions()) {
                 // During a migration two nodes may have it.
                 if (shown == null || session.status().connected()) {
-                    shown =
-                            view(node.getKey(), session.status())
-                                    .putPOJO("subscriptions", session.subscriptions());
+                    shown = view(node.getKey(), session);
                 }
             }
         }
         if (shown == null) {
             throw Refusals.missing(Refusals.named("client", id), answers.unreachable());
         }
-        return shown.putPOJO("unreachable", answers.unreachable());
+        Stream<ObjectNode> refused =
+                newestFirst(
+                        answers, found -> Objects.requireNonNullElse(found.refusals(), List.of()));
+        return shown.putPOJO("refusals", refused.toList())
+                .putPOJO("unreachable", answers.unreachable());
     }
 
     private static Changed change(NodeQuery<String, Outcome> operation, String id)
@@ -168,5 +244,21 @@ public final class ClientRoutes implements ApiModule {
 
     private static ObjectNode view(String node, SessionStatus session) {
         return ApiJson.MAPPER.<ObjectNode>valueToTree(session).put("node", node);
+    }
+
+    private static ObjectNode view(String node, SessionDetails session) {
+        ObjectNode view =
+                view(node, session.status()).putPOJO("subscriptions", session.subscriptions());
+        if (session.activity() != null) {
+            view.setAll(ApiJson.MAPPER.<ObjectNode>valueToTree(session.activity()));
+        }
+        return view;
+    }
+
+    private static ObjectNode view(String node, Refusal refusal) {
+        return ApiJson.MAPPER
+                .<ObjectNode>valueToTree(refusal)
+                .put("time", Instant.ofEpochMilli(refusal.time()).toString())
+                .put("node", node);
     }
 }

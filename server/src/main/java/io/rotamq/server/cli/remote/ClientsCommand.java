@@ -21,18 +21,19 @@ final class ClientsCommand {
         return new CommandLine(new ClientsCommand())
                 .addSubcommand(new Listing(context))
                 .addSubcommand(new Show(context))
+                .addSubcommand(new Refusals(context))
                 .addSubcommand(new Disconnect(context))
                 .addSubcommand(new Delete(context));
     }
 
-    @Command(name = "list", description = "Lists sessions.")
+    @Command(name = "list", description = "Lists sessions; a search also matches user names.")
     static final class Listing extends GroupsCommand.JsonApiCommand {
         @Mixin private ListOptions list = new ListOptions();
 
         @Option(
                 names = "--state",
                 paramLabel = "STATE",
-                description = "connected, offline or all (default).")
+                description = "connected, offline, rate-limited or all (default).")
         private String state = "all";
 
         Listing(CommandContext context) {
@@ -62,7 +63,9 @@ final class ClientsCommand {
         }
     }
 
-    @Command(name = "show", description = "Shows a session and its subscriptions.")
+    @Command(
+            name = "show",
+            description = "Shows a session with its subscriptions, traffic, drops and refusals.")
     static final class Show extends GroupsCommand.JsonApiCommand {
         @Parameters(index = "0", paramLabel = "CLIENT", description = "The client identifier.")
         private String id = "";
@@ -87,10 +90,21 @@ final class ClientsCommand {
                     "username",
                     "remote-address",
                     "protocol",
+                    "listener",
+                    "login",
+                    "certificate",
+                    "connected-at",
+                    "disconnected-at",
+                    "disconnect-reason",
+                    "disconnect-detail",
+                    "rate-limited",
                     "session-expiry",
                     "queued",
+                    "queued-bytes",
                     "in-flight",
                     "window");
+            JsonTables.counts(answer.path("traffic"), context.out(), "TRAFFIC");
+            JsonTables.counts(answer.path("drops"), context.out(), "DROPPED");
             printLine("");
             JsonTables.rows(
                     answer.path("subscriptions"),
@@ -101,6 +115,74 @@ final class ClientsCommand {
                     "generation",
                     "no-local",
                     "retain-as-published");
+            if (!answer.path("refusals").isEmpty()) {
+                printLine("");
+                JsonTables.rows(
+                        answer.path("refusals"),
+                        context.out(),
+                        "time",
+                        "operation",
+                        "reason",
+                        "count",
+                        "detail");
+            }
+        }
+    }
+
+    @Command(
+            name = "refusals",
+            description = "Lists recent refused logins, subscriptions and publishes.")
+    static final class Refusals extends GroupsCommand.JsonApiCommand {
+        @Option(
+                names = "--operation",
+                paramLabel = "NAME",
+                description = "connect, subscribe, publish or all (default).")
+        private String operation = "all";
+
+        @Option(
+                names = "--search",
+                paramLabel = "TEXT",
+                description = "Only clients, users or addresses that contain this.")
+        private String search = "";
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "At most this many (default: 100).")
+        private int limit = 100;
+
+        Refusals(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            print(
+                    broker.get(
+                            "/api/v1/refusals",
+                            Map.of(
+                                    "operation",
+                                    operation,
+                                    "search",
+                                    search,
+                                    "limit",
+                                    String.valueOf(limit))));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            JsonTables.rows(
+                    answer.path("items"),
+                    context.out(),
+                    "time",
+                    "node",
+                    "operation",
+                    "client-id",
+                    "username",
+                    "address",
+                    "reason",
+                    "count",
+                    "detail");
         }
     }
 

@@ -1,0 +1,8 @@
+package io.rotamq.core.client;
+
+/**
+ * A connection that has ended. Internal.
+ *
+ * @param at in milliseconds since the epoch
+ */
+public record Disconnection(long at, DisconnectReason reason, Traffic traffic) {}

@@ -1,0 +1,19 @@
+package io.rotamq.core.client;
+
+import java.util.Locale;
+
+/** How a client proved its user name. Internal. */
+public enum LoginMethod {
+    /** It has none. */
+    ANONYMOUS,
+    /** Nothing checked the name. */
+    UNVERIFIED,
+    PASSWORD,
+    TOKEN,
+    CERTIFICATE,
+    HTTP;
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,20 @@
+package io.rotamq.core.client;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A refused CONNECT, SUBSCRIBE or PUBLISH. Internal.
+ *
+ * @param time of the latest repeat, in milliseconds since the epoch
+ * @param clientId empty if the client gave none
+ * @param reason the MQTT 5 reason code, in snake case
+ */
+public record Refusal(
+        long time,
+        String operation,
+        String clientId,
+        @Nullable String username,
+        @Nullable String address,
+        String reason,
+        String detail,
+        long count) {}
