@@ -33,7 +33,7 @@ paths:
                 properties:
                   time: {type: integer}
                   groups: {type: integer}
-                  retained: {type: integer}
+                  retained: {type: integer, description: Without the topics under $SYS.}
                   nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
   /api/v1/cluster:
@@ -72,7 +72,7 @@ components:
         version: {type: string}
         connections: {type: integer}
         sessions: {type: integer}
-        backlog: {type: integer}
+        backlog: {type: integer, description: Includes the lag of durable groups.}
         memory-bytes: {type: integer}
         memory-limit: {type: integer}
         counters: {$ref: "#/components/schemas/Counts"}

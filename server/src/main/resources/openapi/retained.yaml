@@ -38,6 +38,10 @@ paths:
                   qos: {type: integer}
                   bytes: {type: integer}
                   expires-in: {type: [integer, "null"]}
+                  payload-format: {type: string, enum: [text, bytes]}
+                  content-type: {type: string}
+                  response-topic: {type: string}
+                  correlation-data-base64: {type: string}
                   user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
                   payload: {type: string}
                   payload-base64: {type: string}

@@ -264,8 +264,9 @@ public final class Node {
         return shared.routes().groups();
     }
 
+    /** The number of retained messages, without those under {@code $SYS}. */
     public int retained() {
-        return shared.retained().size();
+        return shared.retained().sizeWithoutSys();
     }
 
     /** Bytes of the retained messages. */

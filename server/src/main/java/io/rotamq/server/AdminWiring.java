@@ -22,6 +22,7 @@ import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
+import io.rotamq.server.history.HistoryRoutes;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.metrics.NodeMetrics;
 import io.rotamq.server.metrics.TransportMetrics;
@@ -123,6 +124,7 @@ final class AdminWiring {
                         health,
                         configuration.limits().memory()));
         all.add(new DashboardRoutes());
+        all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(node, nodes));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));

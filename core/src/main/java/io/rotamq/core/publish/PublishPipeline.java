@@ -94,7 +94,9 @@ public final class PublishPipeline {
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
         if (match.isEmpty() && stream == null) {
-            loop.meter().count(Counter.NOT_MATCHED);
+            if (!publisher.equals(Publisher.BROKER)) {
+                loop.meter().count(Counter.NOT_MATCHED);
+            }
             return Accepted.of(false, List.of(), commit, null);
         }
         fanOut.toShards(match, message, posted);

@@ -17,6 +17,7 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class RetainedStore {
     private final RetainedMessages<Message> messages;
     private final CoreSettings.Limits limits;
     private final AtomicLong bytes = new AtomicLong();
+
+    /** The number of messages under {@code $SYS}. */
+    private final AtomicInteger statistics = new AtomicInteger();
 
     /** Null on a standalone node. */
     private final @Nullable RetainedVersions versions;
@@ -97,9 +101,16 @@ public final class RetainedStore {
                         : messages.put(change.topic(), message);
         bytes.addAndGet(
                 (message == null ? 0 : message.size()) - (before == null ? 0 : before.size()));
+        if ((message == null) != (before == null) && isStatistic(change.topic())) {
+            statistics.addAndGet(message == null ? -1 : 1);
+        }
         if (versions != null) {
             versions.set(change.topic().toString(), change.stamp());
         }
+    }
+
+    private static boolean isStatistic(TopicName topic) {
+        return topic.startsWithDollar() && topic.toString().startsWith("$SYS/");
     }
 
     /** Retains the message without replicating it; false if there is no room for it. */
@@ -269,6 +280,11 @@ public final class RetainedStore {
 
     public int size() {
         return messages.size();
+    }
+
+    /** Internal. The number of messages outside {@code $SYS}. */
+    public int sizeWithoutSys() {
+        return Math.max(0, messages.size() - statistics.get());
     }
 
     public long bytes() {

@@ -10,6 +10,7 @@ import io.rotamq.server.api.Caller;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.history.GroupLoad;
 import io.rotamq.server.status.Membership;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,17 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The caller's identity, and the counters and health of all nodes. Runs nothing on a shard. */
+/** The caller's identity, and the counters and health of all nodes. */
 public final class OverviewRoutes implements ApiModule {
     private static final String VERSION =
             Objects.requireNonNullElse(
                     OverviewRoutes.class.getPackage().getImplementationVersion(), "development");
     private final long startedNanos = System.nanoTime();
     private final Node node;
+    private final GroupLoad load;
     private final String local;
     private final Membership membership;
     private final Supplier<String> health;
@@ -58,6 +59,7 @@ public final class OverviewRoutes implements ApiModule {
             long memoryLimit) {
         this.memoryLimit = memoryLimit;
         this.node = node;
+        this.load = new GroupLoad(node);
         this.local = nodes.local();
         this.membership = membership;
         this.health = health;
@@ -91,7 +93,7 @@ public final class OverviewRoutes implements ApiModule {
         view.put("connections", all.stream().mapToLong(NodeStatus::connections).sum());
         view.put("sessions", all.stream().mapToLong(NodeStatus::sessions).sum());
         // Every node knows all groups and retained messages.
-        view.put("groups", node.groups());
+        view.put("groups", load.count());
         view.put("retained", node.retained());
         view.put("backlog", all.stream().mapToLong(NodeStatus::backlog).sum());
         view.put("memory-bytes", all.stream().mapToLong(NodeStatus::memoryBytes).sum());
@@ -132,8 +134,7 @@ public final class OverviewRoutes implements ApiModule {
         for (DropReason reason : DropReason.values()) {
             dropped.put(reason.label(), node.dropped(reason));
         }
-        LongAdder backlog = new LongAdder();
-        node.forEachGroup(group -> backlog.add(group.pending()));
+
         long closed =
                 node.total(
                         Counter.CONNECTIONS_CLOSED); // first, so the difference is never negative
@@ -145,7 +146,7 @@ public final class OverviewRoutes implements ApiModule {
                 node.shards(),
                 node.total(Counter.CONNECTIONS_OPENED) - closed,
                 node.sessions(),
-                backlog.sum(),
+                load.backlog(),
                 node.memoryUsed(),
                 memoryLimit,
                 counters,

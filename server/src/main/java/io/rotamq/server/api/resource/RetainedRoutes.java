@@ -13,6 +13,7 @@ import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Futures;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
+import io.rotamq.server.api.PropertyViews;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.Page;
 import io.rotamq.server.api.paging.PageCollector;
@@ -96,6 +97,7 @@ public final class RetainedRoutes implements ApiModule {
         view.put("qos", message.qos());
         view.put("bytes", payload.length);
         view.put("expires-in", admin.remainingExpiry(message));
+        view.putAll(PropertyViews.of(message.publish().properties()));
         view.put("user-properties", UserProperties.decode(message.publish().properties()));
         String text = text(payload, payload.length);
         if (text == null) {

@@ -72,6 +72,10 @@ final class RetainedCommand {
                     "qos",
                     "bytes",
                     "expires-in",
+                    "payload-format",
+                    "content-type",
+                    "response-topic",
+                    "correlation-data-base64",
                     "user-properties",
                     "payload",
                     "payload-base64");

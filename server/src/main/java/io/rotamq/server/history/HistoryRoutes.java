@@ -1,0 +1,205 @@
+package io.rotamq.server.history;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.server.api.Answers;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.NodeQuery;
+import io.rotamq.server.api.Nodes;
+import io.rotamq.server.api.Route;
+import io.rotamq.server.history.GroupLoad.Name;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Internal. Samples this node on a thread of its own, and adds up the samples of all nodes. They
+ * are matched by age, so the nodes' clocks need not agree.
+ */
+public final class HistoryRoutes implements ApiModule {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryRoutes.class);
+
+    private final History history = new History();
+    private final Node node;
+    private final NodeQuery<Selection, Series> series;
+    private final NodeQuery<Boolean, Backlogs> backlogs;
+    private final ScheduledExecutorService sampler =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofVirtual().name("rotamq-history").factory());
+
+    /** When the newest sample was taken, in epoch milliseconds. */
+    private volatile long sampled = System.currentTimeMillis();
+
+    /** One group, or the totals. */
+    record Selection(@Nullable Name group) {}
+
+    record Series(List<@Nullable Point> points) {}
+
+    record Backlog(Name group, List<Long> sizes) {}
+
+    record Backlogs(List<Backlog> groups) {}
+
+    record Samples(
+            long time,
+            long intervalSeconds,
+            List<Map<String, Number>> samples,
+            List<String> unreachable) {}
+
+    record GrowingGroup(String share, String filter, long from, long to) {}
+
+    record Growing(List<GrowingGroup> items, List<String> unreachable) {}
+
+    public HistoryRoutes(Node node, Nodes nodes) {
+        this.node = node;
+        this.series = nodes.register("history", Selection.class, Series.class, this::localSeries);
+        this.backlogs =
+                nodes.register("growth", Boolean.class, Backlogs.class, _ -> localBacklogs());
+        GroupLoad groups = new GroupLoad(node);
+        var _ =
+                sampler.scheduleWithFixedDelay(
+                        () -> sample(groups),
+                        0,
+                        History.INTERVAL.toMillis(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/api/v1/history", this::samples),
+                Route.get("/api/v1/history/growing", _ -> growing()));
+    }
+
+    @Override
+    public String openApi() {
+        return "/openapi/history.yaml";
+    }
+
+    @Override
+    public void close() {
+        sampler.shutdown();
+    }
+
+    private void sample(GroupLoad groups) {
+        try {
+            history.add(
+                    new History.Reading(
+                            System.nanoTime(),
+                            node.total(Counter.PUBLISHES_RECEIVED) + node.total(Counter.SUBMITTED),
+                            node.total(Counter.PUBLISHES_SENT),
+                            node.total(Counter.SHARED_REDISPATCHED),
+                            Arrays.stream(DropReason.values()).mapToLong(node::dropped).sum(),
+                            groups.read()));
+            sampled = System.currentTimeMillis();
+        } catch (RuntimeException e) { // one failure must not end the history
+            LOG.warn("A sample of the history failed", e);
+        }
+    }
+
+    private Series localSeries(Selection selection) {
+        Name group = selection.group();
+        return new Series(group == null ? history.totals() : history.of(group));
+    }
+
+    private Backlogs localBacklogs() {
+        return new Backlogs(
+                history.backlogs(Growth.SAMPLES).entrySet().stream()
+                        .map(each -> new Backlog(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    private Samples samples(ApiRequest request) throws ApiException {
+        Name group =
+                request.query("share").isEmpty() && request.query("filter").isEmpty()
+                        ? null
+                        : new Name(request.required("share"), request.required("filter"));
+        long newest = sampled;
+        Answers<Series> answers = series.askAll(new Selection(group));
+        List<Map<String, Number>> samples = new ArrayList<>();
+        for (int age = History.MAX_SAMPLES - 1; age >= 0; age--) {
+            Point point = sum(answers.byNode().values(), age);
+            if (point != null) {
+                samples.add(view(newest - age * History.INTERVAL.toMillis(), point, group == null));
+            }
+        }
+        return new Samples(
+                System.currentTimeMillis(),
+                History.INTERVAL.toSeconds(),
+                samples,
+                answers.unreachable());
+    }
+
+    /** Null if no node has run that long, or one left the group out. */
+    private static @Nullable Point sum(Collection<Series> nodes, int age) {
+        Point sum = null;
+        for (Series each : nodes) {
+            if (age < each.points().size()) {
+                Point point = each.points().get(age);
+                if (point == null) {
+                    return null;
+                }
+                sum = sum == null ? point : sum.plus(point);
+            }
+        }
+        return sum;
+    }
+
+    private static Map<String, Number> view(long time, Point point, boolean totals) {
+        Map<String, Number> view = new LinkedHashMap<>();
+        view.put("time", time);
+        view.put("backlog", point.backlog());
+        view.put("sent", rounded(point.sent()));
+        if (totals) {
+            view.put("received", rounded(point.received()));
+            view.put("redispatched", rounded(point.redispatched()));
+            view.put("dropped", rounded(point.dropped()));
+        }
+        return view;
+    }
+
+    private static double rounded(double rate) {
+        return Math.round(rate * 100) / 100.0;
+    }
+
+    private Growing growing() throws ApiException {
+        Answers<Backlogs> answers = backlogs.askAll(true);
+        Map<Name, List<Long>> sums = new HashMap<>();
+        for (Backlogs each : answers.byNode().values()) {
+            each.groups()
+                    .forEach(part -> sums.merge(part.group(), part.sizes(), HistoryRoutes::add));
+        }
+        List<GrowingGroup> growing = new ArrayList<>();
+        sums.forEach(
+                (group, sizes) -> {
+                    if (Growth.isGrowing(sizes)) {
+                        growing.add(
+                                new GrowingGroup(
+                                        group.share(),
+                                        group.filter(),
+                                        sizes.getLast(),
+                                        sizes.getFirst()));
+                    }
+                });
+        growing.sort(Comparator.comparingLong(group -> group.from() - group.to()));
+        return new Growing(growing, answers.unreachable());
+    }
+
+    private static List<Long> add(List<Long> left, List<Long> right) {
+        return IntStream.range(0, left.size()).mapToObj(i -> left.get(i) + right.get(i)).toList();
+    }
+}
