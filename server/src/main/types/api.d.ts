@@ -34,6 +34,19 @@ declare namespace Api {
     nodes: Node[];
   }
 
+  interface Sample {
+    time: number;
+    backlog: number;
+    received: number;
+    sent: number;
+    redispatched: number;
+    dropped: number;
+  }
+  interface History {
+    time: number;
+    samples: Sample[];
+  }
+
   interface DeliveryCounts {
     delivered: number;
     acknowledged: number;
@@ -121,7 +134,10 @@ declare namespace Api {
   }
   interface Message extends Payload {
     topic: string;
-    qos: number;
+    "content-type"?: string;
+    "payload-format"?: string;
+    "response-topic"?: string;
+    "correlation-data-base64"?: string;
     "user-properties": { name: string; value: string }[];
   }
   interface RetainedSummary {
@@ -131,6 +147,7 @@ declare namespace Api {
     preview: string | null;
   }
   interface Retained extends Message {
+    qos: number;
     bytes: number;
     "expires-in": number | null;
   }
@@ -144,9 +161,14 @@ declare namespace Api {
     bytes: number;
     offsets: { partition: number; start: number; end: number; bytes: number; leader?: string }[];
     "unavailable-partitions"?: number[];
+    retention: object;
+    "client-subscriptions": boolean;
+    "declared-in-file"?: boolean;
     subscriptions: DurableSubscription[];
   }
   interface StreamRecord extends Message {
+    qos: number;
+    partition: number;
     offset: number;
     time: string;
     key: string;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "../support/broker.js";
-import { button, checkLayout, column, eventually, field, link, open, page, see, stat } from "../support/page.js";
+import { button, card, checkLayout, column, eventually, field, link, open, page, see, stat } from "../support/page.js";
 
 const focused = () => page.evaluate(() => document.activeElement.value ?? document.activeElement.textContent);
 
@@ -79,4 +79,16 @@ test("names nodes that did not reply, and shows replication lag", async (t) => {
   await see("No reply from n3");
   assert.equal(await stat("Under-replicated"), "1");
   assert.deepEqual([await column("Leader"), await column("Lag (entries)")], [["n1"], ["42"]]);
+});
+
+test("charts open with the broker's history, whatever its clock says, and name the zone", async (t) => {
+  const time = Date.parse("2001-01-01T00:00:00Z");
+  const rates = { backlog: 7, received: 1, sent: 1, redispatched: 0, dropped: 0 };
+  const samples = Array.from({ length: 180 }, (_, i) => ({ time: time - 5000 * (180 - i), ...rates }));
+  await page.route("**/api/v1/history", (route) => route.fulfill({ json: { time, samples } }));
+  t.after(() => page.unrouteAll());
+  await open("overview");
+  const since = await card("Messages per second").getByText("since").textContent();
+  assert.match(since, / \+05:30$/);
+  assert.equal(Math.round((Date.now() - Date.parse(since.slice("since ".length))) / 60_000), 15);
 });

@@ -12,6 +12,7 @@ import {
   link,
   open,
   page,
+  property,
   see,
   stat,
 } from "../support/page.js";
@@ -46,6 +47,7 @@ test("publishes a retained message, keeping the input after an error, and delete
   await open("publish", { retain: true, topic: "site/+" });
   await field("Payload").fill('{"open": true}');
   await page.getByText("MQTT 5 properties").click();
+  await field("Content type").fill("application/json");
   await field("User properties").fill("query=a=b\n\n");
   await button("Publish").click();
   await see("topic", page.locator(".notice.bad"));
@@ -58,6 +60,9 @@ test("publishes a retained message, keeping the input after an error, and delete
   await checkLayout("publish");
   await open("retained");
   await checkLayout("retained");
+  await button("site/door").click();
+  assert.equal(await property("Content type"), "application/json");
+  await page.keyboard.press("Escape");
   await confirm("Delete");
   await see("No retained messages");
 });

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "../support/broker.js";
 import {
@@ -7,9 +8,11 @@ import {
   column,
   confirm,
   eventually,
+  field,
   link,
   open,
   page,
+  property,
   see,
   stat,
 } from "../support/page.js";
@@ -54,4 +57,26 @@ test("shows lag, blocked keys and dead letters, and pauses, redrives and seeks",
   await eventually(() => stat("Lag"), "3");
   await confirm("Seek", { Position: "latest" });
   await eventually(() => stat("Lag"), "0");
+});
+
+test("creates, edits and deletes a stream, and keeps the input after a refusal", async () => {
+  await open("streams");
+  await button("Create stream").click();
+  await field("Name").fill("audit");
+  await field("Topics").fill("audit/#/x");
+  await field("Partitions").fill("3");
+  await field("Maximum age").fill(" 7d ");
+  await button("Create stream", page.getByRole("dialog")).click();
+  await see("is not a topic filter", page.getByRole("dialog"));
+  await checkLayout("create-stream");
+  await field("Topics").fill("audit/#\n\n logins/+ \n");
+  await button("Create stream", page.getByRole("dialog")).click();
+  await eventually(() => property("Maximum age"), "7d");
+
+  await confirm("Edit options", { "Maximum messages": "900", "Until acknowledged": true }, { submit: "Save" });
+  const { topics, partitions, retention } = await api("GET", "/streams/audit");
+  assert.deepEqual([topics, partitions], [["audit/#", "logins/+"], 3]);
+  assert.deepEqual(retention, { "max-age": "7d", "max-bytes": "0", "max-messages": 900, "until-acknowledged": true });
+  await confirm("Delete stream");
+  assert.equal((await api("GET", "/streams?search=audit")).total, 0);
 });

@@ -11,7 +11,7 @@ const DESKTOP = { width: 1360, height: 860 };
 const PHONE = { width: 360, height: 740 };
 
 const browser = await launchChromium();
-export const page = await browser.newPage({ viewport: DESKTOP, locale: "en-US" });
+export const page = await browser.newPage({ viewport: DESKTOP, locale: "en-US", timezoneId: "Asia/Kolkata" });
 page.setDefaultTimeout(TIMEOUT_MILLIS);
 after(() => browser.close());
 
@@ -30,6 +30,7 @@ export const field = (label) => page.getByLabel(label, { exact: true });
 export const card = (name) => page.getByRole("region", { name, exact: true });
 export const column = (label, scope = page) => scope.locator(`td[data-label="${label}"]`).allTextContents();
 export const stat = (name) => page.locator(`.stat[aria-label="${name}"] strong`).textContent();
+export const property = (name, scope = page) => scope.locator(`dt:text-is("${name}") + dd`).textContent();
 export const see = (text, scope = page) => scope.getByText(text).first().waitFor();
 
 export async function open(view, query = {}) {
@@ -42,12 +43,19 @@ export async function logIn(token) {
 }
 
 /** Clicks an action, fills the dialog's fields and confirms. */
-export async function confirm(label, fields = {}) {
+export async function confirm(label, fields = {}, { submit = label, scope = page } = {}) {
   const dialog = page.getByRole("dialog");
-  await button(label).click();
-  for (const [name, value] of Object.entries(fields)) await dialog.getByLabel(name).fill(value);
-  await button(label, dialog).click();
-  await dialog.waitFor({ state: "detached" });
+  await button(label, scope).click();
+  for (const [name, value] of Object.entries(fields)) {
+    const control = dialog.getByLabel(name, { exact: true });
+    if (typeof value === "boolean") await control.setChecked(value);
+    else if (await control.evaluate((element) => element.tagName === "SELECT")) await control.selectOption(value);
+    else await control.fill(value);
+  }
+  await button(submit, dialog).click();
+  const error = dialog.locator(".notice.bad");
+  await eventually(async () => (await error.count()) > 0 || (await dialog.count()) === 0, true);
+  assert.deepEqual(await error.allTextContents(), []);
 }
 
 /** Waits until `read` gives the expected value, or one that satisfies the expected predicate. */

@@ -1,17 +1,17 @@
 import { h, patch } from "../lib/dom.js";
-import { compact, number, timeOfDay, truncate } from "../lib/format.js";
+import { compact, dateTime, number, timeOfDay, truncate } from "../lib/format.js";
 import uPlot from "../vendor/uplot.js";
 import { card } from "./widgets.js";
 
 const HEIGHT = 180;
 const MIN_SECONDS = 30;
-const MAX_SECONDS = 300;
+const MAX_SECONDS = 900;
 const GAP_SECONDS = 30;
 const MAX_SERIES = 8;
 
 /** @typedef {{ time: number, values: Map<string, number | null> }} Sample */
 
-/** A card with a live line chart of the last five minutes. */
+/** A card with a live line chart of the last 15 minutes. */
 export class Chart {
   /** @type {uPlot | undefined} */
   #plot;
@@ -19,15 +19,14 @@ export class Chart {
   #labels = [];
   #canvas = h("div.plot", { "aria-hidden": "true" });
   #legend = h("div.legend");
-  #samples;
+  /** @type {Sample[]} */
+  #samples = [];
 
   /**
    * @param {string} title
    * @param {AbortSignal} signal destroys the chart
-   * @param {Sample[]} samples its history, which the caller may keep between visits
    */
-  constructor(title, signal, samples = []) {
-    this.#samples = samples;
+  constructor(title, signal) {
     this.element = card(title, this.#canvas, this.#legend);
     const resize = new ResizeObserver(() => this.#plot?.setSize(this.#size()));
     resize.observe(this.#canvas);
@@ -38,14 +37,35 @@ export class Chart {
     });
   }
 
-  /** @param {[string, number | null][]} entries current values by series; only the first few are drawn */
-  add(entries) {
-    const time = Date.now() / 1000;
+  /** Whether it is new, or has missed samples while paused or hidden. */
+  get needsHistory() {
+    return Date.now() / 1000 - (this.#samples.at(-1)?.time ?? 0) > GAP_SECONDS;
+  }
+
+  /**
+   * Takes the broker's samples that are newer than its own. They are drawn by the next `add`.
+   * @param {Api.History} history
+   * @param {(sample: Api.Sample) => [string, number | null][]} entries
+   */
+  fill({ time: brokerTime, samples }, entries) {
+    const skew = Date.now() - brokerTime;
+    for (const sample of samples) this.#append((sample.time + skew) / 1000, new Map(entries(sample)));
+  }
+
+  /** @param {number} time @param {Sample["values"]} values */
+  #append(time, values) {
     const samples = this.#samples;
-    const values = new Map(entries.slice(0, MAX_SERIES));
-    if (time - (samples.at(-1)?.time ?? time) > GAP_SECONDS) samples.push({ time: time - 1, values: new Map() });
+    const elapsed = time - (samples.at(-1)?.time ?? time);
+    if (elapsed < 0) return;
+    if (elapsed > GAP_SECONDS) samples.push({ time: time - 1, values: new Map() });
     samples.push({ time, values });
     while (samples[0].time < time - MAX_SECONDS) samples.shift();
+  }
+
+  /** @param {[string, number | null][]} entries current values by series; only the first few are drawn */
+  add(entries) {
+    const values = new Map(entries.slice(0, MAX_SERIES));
+    this.#append(Date.now() / 1000, values);
     const added = [...values.keys()].filter((label) => !this.#labels.includes(label));
     for (const label of added) {
       // A series that ended keeps its color until that is needed.
@@ -92,6 +112,7 @@ export class Chart {
           h("strong", number(sample?.values.get(label))),
         ),
       ),
+      h("small", `since ${dateTime(this.#samples[0].time * 1000)}`),
     );
   }
 

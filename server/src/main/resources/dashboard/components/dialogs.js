@@ -11,17 +11,18 @@ export const toasts = h("div.toasts", { role: "status" });
 /** @param {string} text @param {import("./widgets.js").Tone} [tone] */
 export function toast(text, tone = "good") {
   const element = toasts.appendChild(notice(tone, text));
-  setTimeout(() => element.remove(), TOAST_MILLIS);
+  setTimeout(() => element.remove(), tone === "good" ? TOAST_MILLIS : 3 * TOAST_MILLIS);
 }
 
 /**
- * Sends a change, and warns if it did not reach every node.
+ * Sends a change, and shows its warnings, such as nodes that it did not reach.
  * @type {typeof request}
  */
 export const change = async (method, path, options) => {
   const body = await request(method, path, options);
   if (body.unreachable?.length)
     toast(`No reply from ${body.unreachable.join(", ")}: the change may be missing there.`, "warn");
+  for (const warning of body.warnings ?? []) toast(warning, "warn");
   return body;
 };
 
@@ -43,28 +44,30 @@ export function openDialog(title, content) {
  * A button that asks for confirmation before it acts, and is disabled for viewers.
  * @param {object} options
  * @param {string} options.label
+ * @param {string} [options.confirm] the label of the dialog's button, if it differs
+ * @param {string | false | null} [options.refusal] why the action is not available
  * @param {() => Child} options.question what will happen
  * @param {() => Child} [options.fields]
  * @param {boolean} [options.destructive]
- * @param {(values: Record<string, string>) => Promise<string>} options.run returns the message of success
+ * @param {(values: Record<string, string>, outcome: HTMLElement) => Promise<string>} options.run returns the message of success
  */
-export function actionButton({ label, question, fields, destructive, run }) {
+export function actionButton({ label, confirm = label, refusal, question, fields, destructive, run }) {
   /** @param {() => void} close */
   function confirmation(close) {
     const actions = h("button", { type: "button", autofocus: !fields, onclick: close }, "Cancel");
     const element = form(
-      { label, actions, submit: (values) => run(values).then(toast).then(close) },
+      { label: confirm, actions, submit: (values, outcome) => run(values, outcome).then(toast).then(close) },
       h("p", question()),
       fields?.(),
     );
     element.classList.toggle("destructive", Boolean(destructive));
     return element;
   }
-  const disabled = !isAdmin();
+  const title = isAdmin() ? refusal || false : "Needs the admin role";
   const onclick = () => openDialog(label, confirmation);
   return h(
     destructive ? "button.danger" : "button",
-    { type: "button", "data-key": destructive && label, disabled, title: disabled && "Needs the admin role", onclick },
+    { type: "button", "data-key": destructive && label, disabled: Boolean(title), title, onclick },
     label,
   );
 }

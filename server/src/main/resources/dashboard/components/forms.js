@@ -42,7 +42,8 @@ export function checkbox(label, name, checked) {
  * Shows what `submit` returns or throws below the fields, which keep their values.
  * @param {object} options
  * @param {string} options.label of the submit button
- * @param {(values: Record<string, string>) => Promise<Child | void>} options.submit
+ * @param {(values: Record<string, string>, outcome: HTMLElement) => Promise<Child | void>} options.submit may show
+ * its progress in `outcome`
  * @param {boolean} [options.admin] whether the form is read-only for viewers
  * @param {Child} [options.actions] further buttons
  * @param {Child[]} fields
@@ -59,7 +60,7 @@ export function form({ label, submit, admin, actions }, ...fields) {
     patch(outcome);
     try {
       const values = [...new FormData(element)].map(([name, value]) => [name, String(value)]);
-      patch(outcome, (await submit(Object.fromEntries(values))) ?? null);
+      patch(outcome, (await submit(Object.fromEntries(values), outcome)) ?? null);
     } catch (error) {
       patch(outcome, notice("bad", describeError(error)));
     }

@@ -6,6 +6,13 @@ import { badge, name, properties } from "./widgets.js";
 
 const MAX_SHOWN = 65_536;
 
+const PROPERTIES = /** @type {const} */ ([
+  ["Content type", "content-type"],
+  ["Payload format", "payload-format"],
+  ["Response topic", "response-topic"],
+  ["Correlation data (Base64)", "correlation-data-base64"],
+]);
+
 /** @param {string | null | undefined} text absent for a binary payload */
 export function preview(text) {
   return typeof text === "string" ? h("bdi.preview", truncate(text, 120)) : badge("binary");
@@ -15,10 +22,14 @@ export function preview(text) {
 export function showMessage(message, details) {
   const payload = message.payload ?? message["payload-base64"] ?? "";
   const userProperties = message["user-properties"];
+  /** @type {[string, Child][]} */
+  const present = PROPERTIES.flatMap(([label, key]) =>
+    message[key] === undefined ? [] : [[label, name(message[key])]],
+  );
   openDialog("Message", (close) =>
     h(
       "div.stack.padded",
-      properties([["Topic", name(message.topic)], ["QoS", message.qos], ...details]),
+      properties([["Topic", name(message.topic)], ...details, ...present]),
       userProperties.length > 0 && [
         h("h3", "User properties"),
         properties(userProperties.map((each) => [each.name, name(each.value)])),

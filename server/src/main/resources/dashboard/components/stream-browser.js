@@ -1,7 +1,9 @@
 import { describeError, request } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
+import { dateTime } from "../lib/format.js";
 import { field, form, input } from "./forms.js";
 import { preview, showMessage } from "./message.js";
+import { streamPath } from "./stream-actions.js";
 import { table } from "./table.js";
 import { empty, name, notice } from "./widgets.js";
 
@@ -12,7 +14,7 @@ const PAGE_SIZE = 20;
  * @param {Api.Stream} stream
  */
 export function streamBrowser(stream) {
-  const path = `/streams/${encodeURIComponent(stream.name)}`;
+  const path = streamPath(stream.name);
   const first = stream.offsets.find(({ start, end }) => end > start)?.partition ?? 0;
   const partition = input("partition", {
     type: "number",
@@ -21,7 +23,7 @@ export function streamBrowser(stream) {
     max: stream.partitions - 1,
     value: first,
   });
-  const from = input("from", { placeholder: "earliest, an offset, 1h or a UTC time" });
+  const from = input("from", { placeholder: "earliest, an offset, 1h or a time" });
   const results = h("div");
   let nextOffset = "";
 
@@ -52,18 +54,22 @@ export function streamBrowser(stream) {
 }
 
 /** @param {Api.StreamRecord[]} records */
-function recordsTable(records) {
+export function recordsTable(records) {
   /** @param {Api.StreamRecord} record */
   const open = (record) =>
     showMessage(record, [
+      ["QoS", record.qos],
+      ["Key", name(record.key)],
+      ["Partition", record.partition],
       ["Offset", record.offset],
-      ["Stored", record.time],
+      ["Stored", dateTime(record.time)],
       ["Publisher", name(record.publisher)],
     ]);
-  return table(records, (record) => record.offset, {
+  return table(records, (record) => `${record.partition}:${record.offset}`, {
     Topic: (record) => h("button.link", { onclick: () => open(record) }, name(record.topic)),
+    Partition: (record) => String(record.partition),
     Offset: (record) => String(record.offset),
-    Stored: (record) => record.time,
+    Stored: (record) => dateTime(record.time),
     Key: (record) => name(record.key),
     Payload: (record) => preview(record.payload),
   });

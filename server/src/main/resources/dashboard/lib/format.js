@@ -33,12 +33,37 @@ export function duration(seconds) {
   const hours = Math.floor(minutes / 60);
   if (hours >= 24) return `${Math.floor(hours / 24)} d ${hours % 24} h`;
   if (hours) return `${hours} h ${minutes % 60} min`;
-  return minutes ? `${minutes} min` : `${number(seconds)} s`;
+  if (minutes) return `${minutes} min`;
+  return seconds > 0 && seconds < 1 ? `${number(seconds * 1000)} ms` : `${number(seconds)} s`;
 }
 
-/** @param {number} epochMillis */
+/**
+ * Without its zone, which the caller must name.
+ * @param {number} epochMillis
+ */
 export function timeOfDay(epochMillis) {
   return new Date(epochMillis).toTimeString().slice(0, 8);
+}
+
+/**
+ * The browser's zone at that time, as an offset: abbreviations are ambiguous.
+ * @param {number} epochMillis
+ */
+export function zone(epochMillis) {
+  const minutes = -new Date(epochMillis).getTimezoneOffset();
+  const offset = new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16);
+  return minutes ? `${minutes < 0 ? "-" : "+"}${offset}` : "UTC";
+}
+
+/**
+ * In the browser's zone, and in a form that seeks and searches accept.
+ * @param {number | string | null | undefined} time epoch milliseconds or ISO 8601
+ */
+export function dateTime(time) {
+  if (!time) return NONE;
+  const date = new Date(time);
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return `${local.toISOString().slice(0, 19).replace("T", " ")} ${zone(date.getTime())}`;
 }
 
 /** @param {string} text @param {number} length */

@@ -1,4 +1,3 @@
-/** @import { Sample } from "../components/chart.js" */
 /** @import { Page } from "../lib/page.js" */
 import { Chart } from "../components/chart.js";
 import { dropsTable } from "../components/drops.js";
@@ -10,21 +9,24 @@ import { Rates, sum } from "../lib/rates.js";
 import { groupName } from "../lib/topics.js";
 import { groupLink, groupState, noGroups } from "./groups.js";
 
-/** @type {{ messages: Sample[], backlog: Sample[] }} */
-const samples = { messages: [], backlog: [] };
-
 /** Ranking visits every group, so it is repeated less often than the counters. */
 const RANKING_MILLIS = 5000;
 
 /** @param {Page} page */
 export function overviewView(page) {
   const rates = new Rates();
-  const messages = new Chart("Messages per second", page.signal, samples.messages);
-  const backlog = new Chart("Backlog of all groups", page.signal, samples.backlog);
+  const messages = new Chart("Messages per second", page.signal);
+  const backlog = new Chart("Backlog of all groups", page.signal);
   const [health, stats, drops, groups] = [h("div.stack"), h("div.stats"), h("div"), h("div")];
   let rankedAt = -Infinity;
 
   page.poll(1000, async (get) => {
+    if (messages.needsHistory) {
+      /** @type {Api.History} */
+      const history = await get("/history");
+      messages.fill(history, messageRates);
+      backlog.fill(history, (sample) => [["Messages", sample.backlog]]);
+    }
     /** @type {Api.Overview} */
     const overview = await get("/overview");
     const { nodes, dropped } = overview;
@@ -46,12 +48,8 @@ export function overviewView(page) {
       stat("Connections", overview.connections, plural(overview.sessions, "session")),
       stat("Queue memory", bytes(overview["memory-bytes"]), `on ${plural(nodes.length, "node")}`),
     );
-    messages.add([
-      ["Received", incoming],
-      ["Sent", rate("publishes_sent")],
-      ["Redispatched", rate("shared_redispatched")],
-      ["Dropped", dropRate],
-    ]);
+    const [sent, redispatched] = [rate("publishes_sent"), rate("shared_redispatched")];
+    messages.add(messageRates({ received: incoming, sent, redispatched, dropped: dropRate }));
     backlog.add([["Messages", overview.backlog]]);
     patch(drops, dropsTable(dropped, rate));
     if (performance.now() - rankedAt > RANKING_MILLIS) {
@@ -67,6 +65,14 @@ export function overviewView(page) {
     h("div.columns", messages.element, backlog.element),
     h("div.columns", card("Groups by backlog", groups), card("Drops by reason", drops)),
   ];
+}
+
+/**
+ * @param {Record<"received" | "sent" | "redispatched" | "dropped", number | null>} rates
+ * @returns {[string, number | null][]}
+ */
+function messageRates({ received, sent, redispatched, dropped }) {
+  return Object.entries({ Received: received, Sent: sent, Redispatched: redispatched, Dropped: dropped });
 }
 
 /**

@@ -3,7 +3,7 @@ import { change } from "../components/dialogs.js";
 import { checkbox, field, form, input, qosField, select } from "../components/forms.js";
 import { heading, link, notice } from "../components/widgets.js";
 import { h } from "../lib/dom.js";
-import { timeOfDay } from "../lib/format.js";
+import { dateTime } from "../lib/format.js";
 
 /** @param {Page} page */
 export function publishView({ params }) {
@@ -44,7 +44,7 @@ async function publish({ topic, payload, encoding, qos, retain, "user-properties
   };
   /** @type {{ matched: boolean }} */
   const { matched } = await change("POST", "/publish", { body });
-  const text = `Published at ${timeOfDay(Date.now())}${matched ? "" : ", but no subscription matched"}. `;
+  const text = `Published at ${dateTime(Date.now())}${matched ? "" : ", but no subscription matched"}. `;
   return notice(matched ? "good" : "warn", text, link("Explain this topic", "explain", { topic, qos }));
 }
 

@@ -46,6 +46,7 @@ async function open(topic) {
     const message = await request("GET", "/retained/message", { query: { topic } });
     const expiry = message["expires-in"];
     showMessage(message, [
+      ["QoS", message.qos],
       ["Size", bytes(message.bytes)],
       ["Expires", expiry === null ? "Never" : `in ${duration(expiry)}`],
     ]);

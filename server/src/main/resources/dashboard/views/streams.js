@@ -1,5 +1,13 @@
 /** @import { Page } from "../lib/page.js" */
 import { PagedList } from "../components/paged-list.js";
+import { flatten, optionList } from "../components/options.js";
+import {
+  STREAM_OPTIONS,
+  createStreamButton,
+  deleteStreamButton,
+  editStreamButton,
+  streamPath,
+} from "../components/stream-actions.js";
 import { streamBrowser } from "../components/stream-browser.js";
 import { table } from "../components/table.js";
 import { bar, card, empty, heading, link, name, notice } from "../components/widgets.js";
@@ -27,7 +35,7 @@ export function streamsView(page) {
     patch(content, streams.map(unavailablePartitions), streams.length > 0 && durableSubscriptions(streams));
   });
   return [
-    heading("Streams", "Partitioned logs on disk, and the durable subscriptions that read them."),
+    heading("Streams", "Partitioned logs on disk, and the durable subscriptions that read them.", createStreamButton()),
     list.element,
     content,
   ];
@@ -52,13 +60,19 @@ export function streamView(page) {
   let browsing = false;
   page.poll(2000, async (get) => {
     /** @type {Api.Stream} */
-    const stream = await get(`/streams/${encodeURIComponent(streamName)}`);
+    const stream = await get(streamPath(streamName));
     patch(
       content,
-      heading(stream.name, ["Captures ", name(stream.topics.join(", ")), ", keyed by ", name(stream.key)]),
+      heading(
+        stream.name,
+        ["Captures ", name(stream.topics.join(", ")), ", keyed by ", name(stream.key)],
+        editStreamButton(stream, page),
+        deleteStreamButton(stream),
+      ),
       unavailablePartitions(stream),
       durableSubscriptions([stream]),
       card("Partitions", partitionsTable(stream)),
+      card("Options", optionList(STREAM_OPTIONS, flatten(stream))),
     );
     if (!browsing) messages.append(streamBrowser(stream));
     browsing = true;

@@ -5,7 +5,7 @@ import { preview } from "../components/message.js";
 import { table } from "../components/table.js";
 import { badge, empty, heading, link } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { number, plural, timeOfDay, truncate } from "../lib/format.js";
+import { number, plural, timeOfDay, truncate, zone } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
 import { traceState, traceSubject } from "./traces.js";
 
@@ -110,7 +110,7 @@ class Timeline {
   /** @param {Api.TraceEvent[]} events */
   #table(events) {
     return table(events, (event) => `${event.time} ${event.message} ${event.type}`, {
-      Time: ({ time }) => `${timeOfDay(time)}.${String(time % 1000).padStart(3, "0")}`,
+      Time: ({ time }) => `${timeOfDay(time)}.${String(time % 1000).padStart(3, "0")} ${zone(time)}`,
       Node: (event) => event.node,
       Message: ({ message }) =>
         message && h("button.link", { title: "Show only this message", onclick: () => this.#follow(message) }, message),

@@ -4,7 +4,7 @@ import { checkbox, field, form, input } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { badge, card, empty, heading, link, name } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { timeOfDay } from "../lib/format.js";
+import { dateTime } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
 
 /** @type {Record<string, string>} */
@@ -57,7 +57,7 @@ function tracesTable({ items }) {
   return table(items, (trace) => trace.id, {
     Subject: (trace) => link(traceSubject(trace), "trace", { id: trace.id }),
     State: traceState,
-    Started: (trace) => timeOfDay(trace.started),
+    Started: (trace) => dateTime(trace.started),
     Events: (trace) => trace.recorded,
   });
 }
