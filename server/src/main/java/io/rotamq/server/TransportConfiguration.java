@@ -58,6 +58,7 @@ final class TransportConfiguration {
                             tls,
                             path,
                             listener.proxyProtocol(),
+                            listener.proxyCertificate(),
                             !dualStack && listener.host().equals("0.0.0.0")));
         }
     }

@@ -202,6 +202,77 @@ class MosquittoParityTest {
         assertThat(compare(options, logins)).contains("a true", "guest false");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"use_identity_as_username", "use_subject_as_username"})
+    void aCertificateNamesItsUserUnlessItIsRevoked(String option) throws Exception {
+        TestCa ca = new TestCa(directory);
+        ca.issue("d1", "/O=Fleet/serialNumber=7/CN=d1/emailAddress=d1@example.com");
+        ca.issue("gone", "/CN=gone");
+        ca.revoke("gone");
+        String subject = "emailAddress=d1@example.com,CN=d1,serialNumber=7,O=Fleet";
+        String options =
+                ("require_certificate true\n"
+                                + "cafile %1$s/ca.pem\n"
+                                + "crlfile %1$s/crl.pem\n"
+                                + "certfile %1$s/server.pem\n"
+                                + "keyfile %1$s/server.key\n"
+                                + "%2$s true\n")
+                        .formatted(directory, option);
+        Probe names =
+                port -> {
+                    List<String> seen = new ArrayList<>();
+                    try (RawClient device = ca.open(port, "d1")) {
+                        admits(device, LOGINS.getFirst());
+                        Stream.of("d1", subject, "root")
+                                .filter(
+                                        name ->
+                                                device.publish(
+                                                                        PublishPacket.of(
+                                                                                        "devices/"
+                                                                                                + name,
+                                                                                        "")
+                                                                                .qos(1, 1))
+                                                                .code()
+                                                        < 0x80)
+                                .forEach(seen::add);
+                    }
+                    try (RawClient revoked = ca.open(port, "gone")) {
+                        seen.add(admits(revoked, LOGINS.getFirst()) ? "admitted" : "refused");
+                    } catch (IOException | RuntimeException | AssertionError inHandshake) {
+                        seen.add("refused");
+                    }
+                    return seen;
+                };
+
+        assertThat(compare(options + acl("pattern devices/%u\n"), names))
+                .containsExactly(option.contains("identity") ? "d1" : subject, "refused");
+    }
+
+    @Test
+    void theUserNameReplacesTheClientIdentifier() throws Exception {
+        Probe identifiers =
+                port -> {
+                    try (RawClient guest = RawClient.connect(port);
+                            RawClient first = RawClient.connect(port);
+                            RawClient second = RawClient.connect(port)) {
+                        first.connect(ConnectPacket.v5("one").lasting(60).credentials("ann", "pw"));
+                        ConnectPacket other =
+                                ConnectPacket.v5("two").resume().credentials("ann", "pw");
+                        return List.of(
+                                "guest " + admits(guest, new Login("guest", null, null)),
+                                "resumed " + second.connect(other).sessionPresent());
+                    }
+                };
+
+        assertThat(
+                        compare(
+                                "use_username_as_clientid true\n"
+                                        + "allow_anonymous true\n"
+                                        + "password_file passwd",
+                                identifiers))
+                .containsExactly("guest false", "resumed true");
+    }
+
     private static String randomAcl(Random random) {
         StringBuilder acl = new StringBuilder();
         for (int i = 0; i < 40; i++) {

@@ -78,11 +78,13 @@ public final class ConnectHandler {
             refuse(connect, client, code, reason);
             return;
         }
-        String clientId =
-                connect.clientId().isEmpty() ? directory.newClientId() : connect.clientId();
-        Identity identity =
-                ((Authenticator.Result.Accepted) result)
-                        .identify(clientId, connect.username(), info);
+        Identity identity = identify(connect, (Authenticator.Result.Accepted) result, info);
+        Authenticator.Result.Refused restriction = authenticator.restriction(identity);
+        if (restriction != null) {
+            refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());
+            return;
+        }
+        String clientId = identity.clientId();
         Will will = connect.will();
         String denial =
                 will == null ? null : TopicPermissions.denial(authorizer, identity, will.topic());
@@ -90,7 +92,7 @@ public final class ConnectHandler {
         if (will != null
                 && denial != null
                 && !TopicPermissions.isBridgeState(identity, will.topic())) {
-            refuse(connect, client, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
+            refuse(connect, client, identity, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
             return;
         }
         Login login = new Login(identity, version);
@@ -105,6 +107,17 @@ public final class ConnectHandler {
         } else {
             acquire(cluster, admitted, login, client);
         }
+    }
+
+    private Identity identify(
+            Connect connect, Authenticator.Result.Accepted accepted, ConnectionInfo info) {
+        String clientId =
+                connect.clientId().isEmpty() ? directory.newClientId() : connect.clientId();
+        Identity identity = accepted.identify(clientId, connect.username(), info);
+        String user = identity.username();
+        return user != null && !user.isEmpty() && authenticator.usesUsernameAsClientId()
+                ? accepted.identify(user, user, info)
+                : identity;
     }
 
     /** The will records its user, to be authorised again when it is due. */
@@ -277,7 +290,16 @@ public final class ConnectHandler {
     private void refuse(Connect connect, ClientConnection client, ReasonCode code, String reason) {
         Identity claimed =
                 new Identity(connect.clientId(), connect.username(), client.transport().info());
-        loop.meter().refuse(Operation.CONNECT, code, claimed, reason);
+        refuse(connect, client, claimed, code, reason);
+    }
+
+    private void refuse(
+            Connect connect,
+            ClientConnection client,
+            Identity identity,
+            ReasonCode code,
+            String reason) {
+        loop.meter().refuse(Operation.CONNECT, code, identity, reason);
         client.transport()
                 .established(connect.version(), connect.properties().maximumPacketSize(), 0, true);
         sendRefusal(client, code, reason);

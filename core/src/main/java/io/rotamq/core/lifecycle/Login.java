@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Identity;
@@ -12,6 +13,14 @@ public record Login(Identity identity, long credentialVersion) {
         if (authenticator.reauthenticate(identity)
                 instanceof Authenticator.Result.Refused refused) {
             return refused.reason();
+        }
+        Authenticator.Result.Refused restriction = authenticator.restriction(identity);
+        if (restriction != null) {
+            return restriction.reason();
+        }
+        LoginMethod method = identity.grant().method();
+        if (method == LoginMethod.CERTIFICATE || method == LoginMethod.HTTP) {
+            return null;
         }
         AccessToken token = identity.token();
         if (token != null) {

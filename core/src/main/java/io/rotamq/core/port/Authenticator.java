@@ -18,6 +18,19 @@ public interface Authenticator {
         return Result.ACCEPTED;
     }
 
+    /**
+     * Why an authenticated client may not be connected, such as for its identifier; null if it may.
+     * Asked before any takeover, and again when access changes.
+     */
+    default Result.@Nullable Refused restriction(Identity client) {
+        return null;
+    }
+
+    /** Whether a client's user name replaces its identifier. */
+    default boolean usesUsernameAsClientId() {
+        return false;
+    }
+
     /** Changes with a user's password. Connections made under another version are closed. */
     default long credentialVersion(String username) {
         return 0;

@@ -60,6 +60,9 @@ final class ListenerImport {
             if (listener.excludesIpv6()) {
                 settings.put("mqtt.dual-stack", "false");
             }
+            if (listener.usesUsernameAsClientId()) {
+                settings.put("security.username-as-client-id", "true");
+            }
         }
         settings.putAll(tls);
         return settings;
@@ -125,6 +128,9 @@ final class ListenerImport {
             if (other.name().equals(listener.name()) || other.port() == listener.port()) {
                 return "RotaMQ has one listener per transport and port, and took port "
                         + other.port();
+            }
+            if (listener.usesUsernameAsClientId() != other.usesUsernameAsClientId()) {
+                return "its use_username_as_clientid differs from that of port " + other.port();
             }
             if (listener.hasTls() && other.hasTls() && !listener.tls().equals(other.tls())) {
                 return "its TLS options differ from those of port " + other.port();

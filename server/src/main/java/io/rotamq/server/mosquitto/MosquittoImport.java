@@ -62,12 +62,12 @@ public record MosquittoImport(
                 passwordFile == null
                         ? Map.of()
                         : PasswordImport.read(passwordFile, aclFile != null, report);
-        boolean verifiesUsers =
-                passwordFile != null
-                        || !policy.anonymous()
-                        || acl.stream().anyMatch(MosquittoImport::namesUsers);
-
         Map<String, String> settings = listeners.settings();
+        boolean namesUsers =
+                !policy.anonymous() || acl.stream().anyMatch(MosquittoImport::namesUsers);
+        boolean byCertificate = settings.containsKey(MosquittoListener.CERTIFICATE_IDENTITY);
+        boolean verifiesUsers = passwordFile != null || (namesUsers && !byCertificate);
+
         settings.putAll(new LimitImport(report).translate(conf.global(), listeners.enabled()));
         settings.put("security.allow-anonymous", String.valueOf(policy.anonymous()));
         if (settings.containsKey("tls.client-certificate")) {
@@ -81,6 +81,11 @@ public record MosquittoImport(
         }
 
         List<String> notes = new ArrayList<>(report.lines());
+        if (byCertificate
+                && passwordFile == null
+                && listeners.enabled().stream().anyMatch(each -> !each.hasTls())) {
+            notes.add(file + ": no password_file: a user name without a certificate is refused");
+        }
         if (verifiesUsers && passwordFile == null) {
             notes.add(
                     file

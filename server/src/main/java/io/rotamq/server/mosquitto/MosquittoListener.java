@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param security the scope that holds its password and ACL options
  */
 record MosquittoListener(Options own, Options security, Options global) {
+    static final String CERTIFICATE_IDENTITY = "security.certificate-identity";
+
+    boolean usesUsernameAsClientId() throws IOException {
+        return own.flag("use_username_as_clientid", false);
+    }
+
     /** The RotaMQ listener of the same transport. */
     String name() throws IOException {
         if (own.word("protocol", "mqtt").equals("websockets")) {
@@ -93,6 +99,14 @@ record MosquittoListener(Options own, Options security, Options global) {
         if (requiresCertificate()) {
             settings.put("tls.client-certificate", "required");
             settings.put("tls.client-ca", Objects.toString(own.path("cafile"), ""));
+            if (own.has("crlfile")) {
+                settings.put("security.crl-file", String.valueOf(own.path("crlfile")));
+            }
+            if (own.flag("use_identity_as_username", false)) {
+                settings.put(CERTIFICATE_IDENTITY, "cn");
+            } else if (own.flag("use_subject_as_username", false)) {
+                settings.put(CERTIFICATE_IDENTITY, "subject");
+            }
         }
         if (own.word("tls_version", "").equalsIgnoreCase("tlsv1.3")) {
             settings.put("tls.versions", "TLSv1.3");
@@ -102,8 +116,8 @@ record MosquittoListener(Options own, Options security, Options global) {
 
     /** The lines that name the files in {@link #tls}. */
     List<Directive> tlsFiles() throws IOException {
-        return Stream.of("certfile", "keyfile", "cafile")
-                .limit(requiresCertificate() ? 3 : 2)
+        return Stream.of("certfile", "keyfile", "cafile", "crlfile")
+                .limit(requiresCertificate() ? 4 : 2)
                 .map(own::get)
                 .filter(Objects::nonNull)
                 .toList();
@@ -131,11 +145,8 @@ record MosquittoListener(Options own, Options security, Options global) {
                     "bind_interface",
                     "tls_engine" ->
                     true;
-            case "use_identity_as_username",
-                    "use_subject_as_username",
-                    "use_username_as_clientid" ->
-                    line.flag();
-            case "crlfile" -> requiresCertificate();
+            case "use_identity_as_username", "use_subject_as_username" ->
+                    line.flag() && !requiresCertificate();
             case "require_certificate" -> line.flag() && !(hasTls() && own.has("cafile"));
             case "certfile", "keyfile" -> tls().isEmpty();
             case "tls_keyform" -> !line.word().equals("pem");

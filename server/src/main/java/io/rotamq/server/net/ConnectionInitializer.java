@@ -31,7 +31,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     protected void initChannel(Channel channel) {
         ChannelPipeline pipeline = channel.pipeline();
         if (endpoint.proxyProtocol()) {
-            pipeline.addLast(new ProxyHeaderDecoder());
+            pipeline.addLast(new ProxyHeaderDecoder(endpoint.proxyCertificate()));
         }
         TlsContexts contexts = tls;
         if (contexts != null) {

@@ -20,9 +20,10 @@ public record Endpoint(
         boolean tls,
         @Nullable String webSocketPath,
         boolean proxyProtocol,
+        boolean proxyCertificate,
         boolean ipv4Only) {
     public Endpoint(
             String name, String host, int port, boolean tls, @Nullable String webSocketPath) {
-        this(name, host, port, tls, webSocketPath, false, false);
+        this(name, host, port, tls, webSocketPath, false, false, false);
     }
 }

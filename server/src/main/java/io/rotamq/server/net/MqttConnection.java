@@ -3,6 +3,7 @@ package io.rotamq.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.ConnectionInfo;
@@ -14,7 +15,10 @@ import io.rotamq.mqtt.codec.PacketEncoder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
+import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,9 @@ final class MqttConnection implements Connection {
     private final TransportLimits limits;
     private final OutboundBuffer outbound;
     private @Nullable PacketEncoder encoder;
+
+    /** Kept, because parsing a certificate is slow. */
+    private @Nullable ConnectionInfo certified;
 
     private long closesAt;
     private long messagesReceived;
@@ -319,7 +326,15 @@ final class MqttConnection implements Connection {
                 ProxyHeaderDecoder.clientAddress(channel) instanceof InetSocketAddress address
                         ? text(address)
                         : "unknown";
-        return new ConnectionInfo(listener, remote, certificateSubject());
+        PeerCertificate forwarded = ProxyHeaderDecoder.certificate(channel);
+        if (forwarded != null) {
+            String name = Objects.requireNonNullElse(forwarded.commonName(), "");
+            return new ConnectionInfo(listener, remote, "CN=" + Rdn.escapeValue(name), forwarded);
+        }
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return tls == null
+                ? new ConnectionInfo(listener, remote, null)
+                : info(remote, tls.engine().getSession());
     }
 
     void countReceived(Publish publish) {
@@ -343,15 +358,19 @@ final class MqttConnection implements Connection {
         return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + address.getPort();
     }
 
-    private @Nullable String certificateSubject() {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls == null) {
-            return null;
-        }
+    private ConnectionInfo info(String remote, SSLSession tls) {
         try {
-            return tls.engine().getSession().getPeerPrincipal().getName();
+            if (certified == null) {
+                certified =
+                        new ConnectionInfo(
+                                listener,
+                                remote,
+                                tls.getPeerPrincipal().getName(),
+                                PeerCertificates.of(tls.getPeerCertificates()));
+            }
+            return certified;
         } catch (SSLPeerUnverifiedException none) {
-            return null;
+            return new ConnectionInfo(listener, remote, null);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.netty.handler.codec.haproxy.HAProxyProtocolVersion;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
+import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.port.EventType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,13 +28,22 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
     private static final EventType REFUSED = EventType.warning("proxy_header_refused");
     private static final AttributeKey<SocketAddress> CLIENT =
             AttributeKey.valueOf(ProxyHeaderDecoder.class, "client");
+    private static final AttributeKey<PeerCertificate> CERTIFICATE =
+            AttributeKey.valueOf(ProxyHeaderDecoder.class, "certificate");
     private static final int MAX_TLV_BYTES = 4096;
 
+    private final boolean trustsCertificates;
     private boolean refused;
     private boolean textHeaderRead;
 
-    ProxyHeaderDecoder() {
+    ProxyHeaderDecoder(boolean trustsCertificates) {
         super(MAX_TLV_BYTES);
+        this.trustsCertificates = trustsCertificates;
+    }
+
+    /** The client certificate that a trusted proxy has verified, if any. */
+    static @Nullable PeerCertificate certificate(Channel channel) {
+        return channel.hasAttr(CERTIFICATE) ? channel.attr(CERTIFICATE).get() : null;
     }
 
     /** The address that a proxy reported, or else the peer's. */
@@ -94,7 +104,10 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
     }
 
     /** Health checks and Unix sockets carry no IP address, and keep the proxy's. */
-    private static void accept(Channel channel, HAProxyMessage header) {
+    private void accept(Channel channel, HAProxyMessage header) {
+        if (trustsCertificates) {
+            channel.attr(CERTIFICATE).set(PeerCertificates.of(header));
+        }
         AddressFamily family = header.proxiedProtocol().addressFamily();
         if (family == AddressFamily.AF_IPv4 || family == AddressFamily.AF_IPv6) {
             InetAddress ip = InetAddress.ofLiteral(header.sourceAddress());

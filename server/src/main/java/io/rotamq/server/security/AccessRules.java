@@ -71,7 +71,7 @@ final class AccessRules implements Authorizer {
     }
 
     private ClientRules rulesFor(Identity client) {
-        int hash = client.hashCode();
+        int hash = client.clientId().hashCode();
         int slot = (hash ^ hash >>> 16) & KEPT - 1;
         ClientRules known = kept.get(slot);
         if (known == null || !known.client().equals(client)) {

@@ -138,7 +138,7 @@ final class JwtVerifier {
                 new Result.Accepted(new AccessToken(user, until, key.version())), from, until);
     }
 
-    private static boolean isUsername(String name) {
+    static boolean isUsername(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_USERNAME_LENGTH
                 && name.chars().noneMatch(Character::isISOControl)

@@ -32,7 +32,11 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     private volatile Snapshot current;
     private volatile Runnable onChange = () -> {};
 
-    private record Snapshot(@Nullable Users users, @Nullable JwtLogin jwt, Security security) {
+    private record Snapshot(
+            @Nullable Users users,
+            @Nullable JwtLogin jwt,
+            @Nullable RevocationLists revocations,
+            Security security) {
         static Snapshot load(SecuritySettings settings, @Nullable Users previous)
                 throws IOException {
             Path file = settings.usersFile();
@@ -41,7 +45,9 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
             if (jwt != null) {
                 jwt.logSkippedKeys();
             }
-            return new Snapshot(users, jwt, Security.of(settings, users, jwt));
+            RevocationLists revocations = Security.revocations(settings);
+            return new Snapshot(
+                    users, jwt, revocations, Security.of(settings, users, jwt, revocations));
         }
     }
 
@@ -107,6 +113,10 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
         if (jwt != null && jwt.poll()) {
             onChange.run();
         }
+        RevocationLists revocations = current.revocations();
+        if (revocations != null && revocations.poll()) {
+            onChange.run();
+        }
     }
 
     @Override
@@ -122,6 +132,16 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     @Override
     public Result reauthenticate(Identity client) {
         return current.security().authenticator().reauthenticate(client);
+    }
+
+    @Override
+    public Result.@Nullable Refused restriction(Identity client) {
+        return current.security().authenticator().restriction(client);
+    }
+
+    @Override
+    public boolean usesUsernameAsClientId() {
+        return current.security().authenticator().usesUsernameAsClientId();
     }
 
     @Override

@@ -24,7 +24,11 @@ public record Security(
      */
     public static Security of(SecuritySettings settings) throws IOException {
         Path file = settings.usersFile();
-        return of(settings, file == null ? null : Users.open(file), JwtLogin.open(settings.jwt()));
+        return of(
+                settings,
+                file == null ? null : Users.open(file),
+                JwtLogin.open(settings.jwt()),
+                revocations(settings));
     }
 
     /**
@@ -37,20 +41,33 @@ public record Security(
         if (file != null) {
             Users.open(file);
         }
+        revocations(settings);
         JwtLogin jwt = JwtLogin.open(settings.jwt());
         return jwt == null ? List.of() : jwt.skippedKeys();
     }
 
-    static Security of(SecuritySettings settings, @Nullable Users users, @Nullable JwtLogin jwt) {
+    static @Nullable RevocationLists revocations(SecuritySettings settings) throws IOException {
+        Path file = settings.identity().crlFile();
+        return file == null ? null : new RevocationLists(file);
+    }
+
+    static Security of(
+            SecuritySettings settings,
+            @Nullable Users users,
+            @Nullable JwtLogin jwt,
+            @Nullable RevocationLists revocations) {
         Authenticator passwords =
                 new PasswordAuthenticator(
                         users, settings.acceptsAnonymous(), settings.certificateLogin());
         Authorizer rules = AccessRules.of(settings.acl());
         ConnectPrecheck checks = users == null ? null : new PasswordChecks(users);
         if (jwt == null) {
-            return new Security(passwords, rules, checks == null ? ConnectPrecheck.NONE : checks);
+            return new Security(
+                    new LoginChain(settings, passwords, revocations),
+                    rules,
+                    checks == null ? ConnectPrecheck.NONE : checks);
         }
         JwtAuthenticator tokens = new JwtAuthenticator(jwt, passwords, checks);
-        return new Security(tokens, rules, tokens);
+        return new Security(new LoginChain(settings, tokens, revocations), rules, tokens);
     }
 }

@@ -166,11 +166,10 @@ class ImportCommandTest {
                 "bind_interface eth1",
                 "psk_hint h",
                 "use_identity_as_username true",
-                "use_username_as_clientid true",
+                "use_subject_as_username true",
                 "require_certificate true",
                 "clientid_prefixes secure-",
-                "acl_flie acl",
-                "crlfile crl;certfile c;keyfile k;cafile ca;require_certificate true"
+                "acl_flie acl"
             })
     void aRestrictionThatCannotBeKeptDisablesTheListener(String option) throws Exception {
         Cli result = run("listener 1883;allow_anonymous true;" + option);

@@ -9,9 +9,10 @@ import java.net.InetAddress;
  * @param port 0 lets the system pick a free one
  * @param proxyProtocol whether each connection begins with a PROXY protocol header
  */
-public record Listener(boolean enabled, String host, int port, boolean proxyProtocol) {
+public record Listener(
+        boolean enabled, String host, int port, boolean proxyProtocol, boolean proxyCertificate) {
     public Listener(boolean enabled, String host, int port) {
-        this(enabled, host, port, false);
+        this(enabled, host, port, false, false);
     }
 
     /**

@@ -91,6 +91,10 @@ public record Listeners(
     private static final Setting<Boolean> WEBSOCKET_PROXY = proxyProtocol("websocket");
     private static final Setting<Boolean> WSS_PROXY = proxyProtocol("wss");
 
+    private static final Setting<Boolean> MQTT_PROXY_CERTIFICATE = proxyCertificate("mqtt");
+    private static final Setting<Boolean> WEBSOCKET_PROXY_CERTIFICATE =
+            proxyCertificate("websocket");
+
     static final Section SECTION =
             new Section(
                     "Listeners",
@@ -101,6 +105,7 @@ public record Listeners(
                             DUAL_STACK,
                             MQTT_PORT,
                             MQTT_PROXY,
+                            MQTT_PROXY_CERTIFICATE,
                             TLS_ENABLED,
                             TLS_HOST,
                             TLS_PORT,
@@ -110,6 +115,7 @@ public record Listeners(
                             WEBSOCKET_PORT,
                             WEBSOCKET_PATH,
                             WEBSOCKET_PROXY,
+                            WEBSOCKET_PROXY_CERTIFICATE,
                             WSS_ENABLED,
                             WSS_HOST,
                             WSS_PORT,
@@ -117,10 +123,20 @@ public record Listeners(
 
     static Listeners of(Values values) {
         return new Listeners(
-                listener(values, MQTT_ENABLED, MQTT_HOST, MQTT_PORT, MQTT_PROXY),
+                behindProxy(
+                        listener(values, MQTT_ENABLED, MQTT_HOST, MQTT_PORT, MQTT_PROXY),
+                        values,
+                        MQTT_PROXY_CERTIFICATE),
                 listener(values, TLS_ENABLED, TLS_HOST, TLS_PORT, TLS_PROXY),
-                listener(
-                        values, WEBSOCKET_ENABLED, WEBSOCKET_HOST, WEBSOCKET_PORT, WEBSOCKET_PROXY),
+                behindProxy(
+                        listener(
+                                values,
+                                WEBSOCKET_ENABLED,
+                                WEBSOCKET_HOST,
+                                WEBSOCKET_PORT,
+                                WEBSOCKET_PROXY),
+                        values,
+                        WEBSOCKET_PROXY_CERTIFICATE),
                 listener(values, WSS_ENABLED, WSS_HOST, WSS_PORT, WSS_PROXY),
                 values.get(WEBSOCKET_PATH),
                 values.get(DUAL_STACK));
@@ -136,6 +152,31 @@ public record Listeners(
                                 + " security.allow-anonymous: true if that is meant");
             }
         }
+    }
+
+    static boolean trustsProxyCertificates(Values values) {
+        return values.get(MQTT_PROXY_CERTIFICATE) || values.get(WEBSOCKET_PROXY_CERTIFICATE);
+    }
+
+    private static Listener behindProxy(Listener plain, Values values, Setting<Boolean> trust) {
+        if (values.get(trust) && !plain.proxyProtocol()) {
+            values.warn(trust, "has no effect without the listener's proxy-protocol");
+        }
+        return new Listener(
+                plain.enabled(),
+                plain.host(),
+                plain.port(),
+                plain.proxyProtocol(),
+                values.get(trust));
+    }
+
+    private static Setting<Boolean> proxyCertificate(String listener) {
+        return Setting.of(
+                listener + ".proxy-certificate",
+                FLAG,
+                "false",
+                "Trust the client certificate's common name in a PROXY version 2 header. Only the"
+                        + " proxy may be able to reach the listener.");
     }
 
     private static Setting<Boolean> proxyProtocol(String listener) {
@@ -154,7 +195,7 @@ public record Listeners(
             Setting<Integer> port,
             Setting<Boolean> proxy) {
         return new Listener(
-                values.get(enabled), values.get(host), values.get(port), values.get(proxy));
+                values.get(enabled), values.get(host), values.get(port), values.get(proxy), false);
     }
 
     static Listener listener(

@@ -33,19 +33,27 @@ public record SecuritySettings(
         List<AclRule> acl,
         JwtSettings jwt,
         boolean filterDeliveries,
-        boolean certificateLogin) {
+        boolean certificateLogin,
+        IdentitySettings identity) {
     public SecuritySettings {
         acl = List.copyOf(acl);
     }
 
     public SecuritySettings(
             AllowAnonymous allowAnonymous, @Nullable Path usersFile, List<AclRule> acl) {
-        this(allowAnonymous, usersFile, acl, JwtSettings.DISABLED, false, true);
+        this(
+                allowAnonymous,
+                usersFile,
+                acl,
+                JwtSettings.DISABLED,
+                false,
+                true,
+                IdentitySettings.DEFAULTS);
     }
 
-    /** Whether a client has to prove its user name, by password or token. */
+    /** Whether a client has to prove its user name, by password, token or certificate. */
     public boolean verifiesUsers() {
-        return usersFile != null || jwt.enabled();
+        return usersFile != null || jwt.enabled() || identity.usesCertificates();
     }
 
     /** Who may connect without a user name. */
@@ -204,20 +212,26 @@ public record SecuritySettings(
                         + " verified client certificate ([TLS](#tls)) can replace a user name. A"
                         + " wrong password is refused with 0x86, a missing user name with 0x87. See"
                         + " [Access](../operations/access.md).",
-                    Stream.concat(
-                                    Stream.of(
+                    Stream.of(
+                                    List.<Setting<?>>of(
                                             ALLOW_ANONYMOUS,
                                             USERS_FILE,
                                             CERTIFICATE_LOGIN,
                                             FILTER_DELIVERIES,
                                             ACL),
-                                    JwtSettings.ALL.stream())
+                                    IdentitySettings.ALL,
+                                    JwtSettings.ALL)
+                            .<Setting<?>>flatMap(List::stream)
                             .toList());
 
     static SecuritySettings of(Values values) throws ConfigurationException {
         Optional<Path> users = values.get(USERS_FILE);
         JwtSettings jwt = JwtSettings.of(values);
-        boolean hasUsers = users.isPresent() || jwt.enabled();
+        IdentitySettings identity = IdentitySettings.of(values);
+        boolean hasUsers = users.isPresent() || jwt.enabled() || identity.usesCertificates();
+        if (!hasUsers) {
+            identity.warnOfUnverifiedNames(values);
+        }
         if (!hasUsers && values.get(ALLOW_ANONYMOUS) == AllowAnonymous.LOOPBACK) {
             Listeners.warnOfOpenProxies(values);
         }
@@ -231,7 +245,8 @@ public record SecuritySettings(
                 acl,
                 jwt,
                 values.get(FILTER_DELIVERIES),
-                values.get(CERTIFICATE_LOGIN));
+                values.get(CERTIFICATE_LOGIN),
+                identity);
     }
 
     private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)

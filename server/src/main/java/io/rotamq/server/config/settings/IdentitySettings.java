@@ -1,0 +1,124 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How certificates name users, and which identifiers users may take.
+ *
+ * @param crlFile the certificate revocation lists; null for none
+ * @param clientId a pattern with {@code %u} and {@code *}
+ */
+public record IdentitySettings(
+        CertificateIdentity certificate,
+        @Nullable Path crlFile,
+        String clientId,
+        boolean usernameAsClientId) {
+    static final IdentitySettings DEFAULTS =
+            new IdentitySettings(CertificateIdentity.NONE, null, "*", false);
+
+    /** The part of a client certificate that is the user name. */
+    public enum CertificateIdentity implements ValueTypes.Keyword {
+        NONE("none"),
+        CN("cn"),
+        SUBJECT("subject"),
+        SAN_DNS("san-dns"),
+        SAN_URI("san-uri");
+
+        private final String spelling;
+
+        CertificateIdentity(String spelling) {
+            this.spelling = spelling;
+        }
+
+        @Override
+        public String spelling() {
+            return spelling;
+        }
+    }
+
+    private static final Setting<CertificateIdentity> CERTIFICATE =
+            Setting.of(
+                    "security.certificate-identity",
+                    ValueTypes.choice(CertificateIdentity.class),
+                    "none",
+                    "The part of a verified [client"
+                            + " certificate](../operations/access.md#certificates) that is the user"
+                            + " name, whatever CONNECT says.");
+    private static final Setting<Optional<Path>> CRL_FILE =
+            Setting.of(
+                    "security.crl-file",
+                    ValueTypes.file(),
+                    "",
+                    "The revocation lists of all CAs that issue client certificates, in PEM or DER."
+                            + " Changes apply within two seconds, also to connected clients.");
+    private static final Setting<String> CLIENT_ID =
+            Setting.of(
+                    "security.client-id",
+                    ValueTypes.text(),
+                    "*",
+                    "A pattern that a client's identifier must match, in which `%u` is its user"
+                        + " name and `*` any text. Others are refused (0x85) before any takeover.");
+    private static final Setting<Boolean> USERNAME_AS_CLIENT_ID =
+            Setting.of(
+                    "security.username-as-client-id",
+                    ValueTypes.flag(),
+                    "false",
+                    "Replace each client's identifier with its user name, and refuse clients"
+                            + " without one.");
+
+    static final List<Setting<?>> ALL =
+            List.of(CERTIFICATE, CRL_FILE, CLIENT_ID, USERNAME_AS_CLIENT_ID);
+
+    public boolean usesCertificates() {
+        return certificate != CertificateIdentity.NONE;
+    }
+
+    static IdentitySettings of(Values values) throws ConfigurationException {
+        IdentitySettings settings =
+                new IdentitySettings(
+                        values.get(CERTIFICATE),
+                        values.get(CRL_FILE).orElse(null),
+                        values.get(CLIENT_ID),
+                        values.get(USERNAME_AS_CLIENT_ID));
+        if (settings.clientId.isEmpty() || settings.clientId.matches("(?s).*(%c|\\$\\{).*")) {
+            throw values.conflict(
+                    CLIENT_ID, "must be a pattern such as %u or %u:*; its only placeholder is %u");
+        }
+        boolean direct =
+                values.get(TlsSettings.CLIENT_CERTIFICATE) != TlsSettings.ClientCertificate.NONE;
+        boolean proxied = Listeners.trustsProxyCertificates(values);
+        if (settings.usesCertificates() && !direct && !proxied) {
+            values.warn(
+                    CERTIFICATE,
+                    "no listener gets certificates; set tls.client-certificate or"
+                            + " mqtt.proxy-certificate");
+        }
+        if (proxied
+                && settings.usesCertificates()
+                && settings.certificate != CertificateIdentity.CN) {
+            values.warn(
+                    CERTIFICATE,
+                    "a PROXY header has only the common name, so the proxy's clients are refused");
+        }
+        if (proxied && settings.crlFile != null) {
+            values.warn(
+                    CRL_FILE,
+                    "does not apply to the proxy's clients; give the proxy the lists too");
+        }
+        return settings;
+    }
+
+    /** For settings in which nothing verifies user names. */
+    void warnOfUnverifiedNames(Values values) {
+        if (clientId.contains("%u")) {
+            values.warn(CLIENT_ID, "depends on the user name, but anybody can claim any");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.rotamq.server.security;
+
+import io.rotamq.core.client.LoginGrant;
+import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.core.port.AccessToken;
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.config.settings.IdentitySettings;
+import io.rotamq.server.config.settings.SecuritySettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who a client is: the name in its certificate, or else the user of its token or password.
+ * It also holds the restrictions that apply however a client logged in. Thread-safe.
+ */
+final class LoginChain implements Authenticator {
+    private static final Result.Refused UNPROVEN =
+            new Result.Refused(
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD, "nothing proves the user name");
+    private static final Result.Refused NO_USER =
+            new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required");
+
+    private final SecuritySettings settings;
+    private final IdentitySettings identity;
+    private final Authenticator credentials;
+    private final @Nullable RevocationLists revocations;
+    private final ClientIdPattern clientIds;
+
+    /** {@code credentials} checks tokens and passwords. */
+    LoginChain(
+            SecuritySettings settings,
+            Authenticator credentials,
+            @Nullable RevocationLists revocations) {
+        this.settings = settings;
+        this.identity = settings.identity();
+        this.credentials = credentials;
+        this.revocations = revocations;
+        this.clientIds = ClientIdPattern.of(identity.clientId());
+    }
+
+    @Override
+    public Result authenticate(Connect connect, ConnectionInfo info) {
+        if (isNamedByCertificate(info)) {
+            String name = certificateName(info);
+            return name == null
+                    ? new Result.Refused(
+                            ReasonCode.NOT_AUTHORIZED,
+                            "the certificate has no usable " + identity.certificate().spelling())
+                    : new Result.Accepted(
+                            null, new LoginGrant(LoginMethod.CERTIFICATE, name, null, 0));
+        }
+        Result result = credentials.authenticate(connect, info);
+        boolean unproven = connect.username() != null && result.equals(Result.ACCEPTED);
+        return unproven && settings.verifiesUsers() ? UNPROVEN : result;
+    }
+
+    boolean isNamedByCertificate(ConnectionInfo info) {
+        return identity.usesCertificates() && info.certificate() != null;
+    }
+
+    private @Nullable String certificateName(ConnectionInfo info) {
+        PeerCertificate certificate = info.certificate();
+        if (certificate == null) {
+            return null;
+        }
+        String name =
+                switch (identity.certificate()) {
+                    case NONE -> null;
+                    case CN -> certificate.commonName();
+                    case SUBJECT -> certificate.subject();
+                    case SAN_DNS -> certificate.dnsName();
+                    case SAN_URI -> certificate.uri();
+                };
+        return name != null && JwtVerifier.isUsername(name) ? name : null;
+    }
+
+    @Override
+    public Result reauthenticate(Identity client) {
+        if (!client.hasConnection()) {
+            // A stored session does not record how its user logged in.
+            return identity.usesCertificates()
+                    ? Result.ACCEPTED
+                    : credentials.reauthenticate(client);
+        }
+        LoginMethod method = client.grant().method();
+        if (method == LoginMethod.CERTIFICATE) {
+            String name = certificateName(client.connection());
+            return name != null && name.equals(client.username()) ? Result.ACCEPTED : UNPROVEN;
+        }
+        Result result = credentials.reauthenticate(client);
+        boolean unproven =
+                method == LoginMethod.UNVERIFIED
+                        || (method == LoginMethod.PASSWORD && settings.usersFile() == null);
+        return unproven && settings.verifiesUsers() && result instanceof Result.Accepted
+                ? UNPROVEN
+                : result;
+    }
+
+    @Override
+    public Result.@Nullable Refused restriction(Identity client) {
+        PeerCertificate certificate = client.connection().certificate();
+        String revoked =
+                certificate == null || revocations == null
+                        ? null
+                        : revocations.refusal(certificate);
+        if (revoked != null) {
+            return new Result.Refused(ReasonCode.NOT_AUTHORIZED, revoked);
+        }
+        if (identity.usernameAsClientId() && !client.clientId().equals(client.username())) {
+            return NO_USER;
+        }
+        return clientIds.matches(client.clientId(), client.username())
+                ? null
+                : new Result.Refused(
+                        ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                        "the client identifier must match " + clientIds + " (security.client-id)");
+    }
+
+    @Override
+    public boolean usesUsernameAsClientId() {
+        return identity.usernameAsClientId();
+    }
+
+    @Override
+    public long credentialVersion(String username) {
+        return credentials.credentialVersion(username);
+    }
+
+    @Override
+    public boolean trusts(AccessToken token) {
+        return credentials.trusts(token);
+    }
+}

@@ -1,0 +1,146 @@
+package io.rotamq.server.security;
+
+import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.server.text.FileErrors;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.GeneralSecurityException;
+import java.security.cert.CRL;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The revoked client certificates of {@code security.crl-file}. They are checked at login, not in
+ * the handshake, so that resumed TLS sessions and connected clients are covered too. Thread-safe.
+ */
+final class RevocationLists {
+    private static final Logger LOG = LoggerFactory.getLogger(RevocationLists.class);
+    private static final int MAX_MEBIBYTES = 32;
+
+    private final Path file;
+
+    /** Serial numbers by issuer. */
+    private volatile Map<String, Set<BigInteger>> revoked = Map.of();
+
+    // Guarded by this.
+    private List<?> stamp = List.of();
+    private Instant outdatedAt = Instant.MAX;
+    private @Nullable String lastError;
+
+    /** Reads the file; the message of a failure is for operators. */
+    RevocationLists(Path file) throws IOException {
+        this.file = file;
+        read();
+    }
+
+    /** Why the certificate is not accepted; null if it is. */
+    @Nullable String refusal(PeerCertificate certificate) {
+        Map<String, Set<BigInteger>> lists = revoked;
+        List<PeerCertificate.Serial> chain = certificate.chain();
+        if (!chain.isEmpty() && !lists.containsKey(chain.getFirst().issuer())) {
+            return "security.crl-file has no list of the certificate's issuer";
+        }
+        for (PeerCertificate.Serial each : chain) {
+            if (lists.getOrDefault(each.issuer(), Set.of()).contains(each.number())) {
+                return "the certificate is revoked";
+            }
+        }
+        return null;
+    }
+
+    /** True if the lists have changed. An unusable file, perhaps half written, changes nothing. */
+    synchronized boolean poll() {
+        if (Instant.now().isAfter(outdatedAt)) {
+            LOG.warn("{}: a list was due for renewal at {}; it stays in use", file, outdatedAt);
+            outdatedAt = Instant.MAX;
+        }
+        try {
+            boolean changed = read();
+            if (changed) {
+                LOG.info("Read the revocation lists of {} issuers from {}", revoked.size(), file);
+                lastError = null;
+            }
+            return changed;
+        } catch (IOException e) {
+            if (!Objects.equals(e.getMessage(), lastError)) {
+                lastError = e.getMessage();
+                LOG.warn("The revocation lists stay as they were: {}", lastError);
+            }
+            return false;
+        }
+    }
+
+    private synchronized boolean read() throws IOException {
+        byte[] content;
+        try {
+            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+            List<?> next = Arrays.asList(now.lastModifiedTime(), now.size(), now.fileKey());
+            if (next.equals(stamp)) {
+                return false;
+            }
+            if (!now.isRegularFile() || now.size() > MAX_MEBIBYTES << 20) {
+                throw new IOException("it is not a file of at most " + MAX_MEBIBYTES + " MiB");
+            }
+            content = Files.readAllBytes(file);
+            stamp = next;
+        } catch (IOException e) {
+            throw new IOException(
+                    file + ": cannot read the revocation lists: " + FileErrors.cause(e), e);
+        }
+        use(parse(content));
+        return true;
+    }
+
+    private Collection<? extends CRL> parse(byte[] content) throws IOException {
+        String problem = file + ": not a certificate revocation list in PEM or DER";
+        try {
+            Collection<? extends CRL> lists =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCRLs(new ByteArrayInputStream(content));
+            if (lists.isEmpty()) {
+                throw new IOException(problem);
+            }
+            return lists;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(problem, e);
+        }
+    }
+
+    private void use(Collection<? extends CRL> lists) {
+        Map<String, Set<BigInteger>> next = new HashMap<>();
+        outdatedAt = Instant.MAX;
+        for (CRL each : lists) {
+            X509CRL list = (X509CRL) each;
+            Set<BigInteger> serials =
+                    next.computeIfAbsent(
+                            list.getIssuerX500Principal().getName(X500Principal.CANONICAL),
+                            _ -> new HashSet<>());
+            if (list.getRevokedCertificates() != null) {
+                list.getRevokedCertificates()
+                        .forEach(entry -> serials.add(entry.getSerialNumber()));
+            }
+            if (list.getNextUpdate() != null
+                    && list.getNextUpdate().toInstant().isBefore(outdatedAt)) {
+                outdatedAt = list.getNextUpdate().toInstant();
+            }
+        }
+        revoked = next;
+    }
+}

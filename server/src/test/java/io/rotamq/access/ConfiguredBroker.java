@@ -1,0 +1,100 @@
+package io.rotamq.access;
+
+import io.rotamq.server.Broker;
+import io.rotamq.server.cli.Cli;
+import io.rotamq.server.config.Assignment;
+import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A broker in this process, from a configuration file that a test can change. */
+final class ConfiguredBroker implements AutoCloseable {
+    private final Path directory;
+    private final List<RawClient> clients = new ArrayList<>();
+    private String yaml;
+    private Broker broker;
+
+    ConfiguredBroker(Path directory, String yaml) throws Exception {
+        this.directory = directory;
+        this.yaml = yaml;
+        broker = Broker.start(configuration(directory, yaml));
+    }
+
+    static Configuration configuration(Path directory, String yaml) throws Exception {
+        Path file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
+        List<Assignment> local =
+                Stream.of(
+                                "mqtt.port=0",
+                                "tls.port=0",
+                                "admin.port=0",
+                                "websocket.enabled=false",
+                                "node.shards=2",
+                                "storage.sync=os",
+                                "storage.reserve=0",
+                                "node.data=" + directory.resolve("data"))
+                        .map(Assignment::set)
+                        .toList();
+        return ConfigurationReader.read(file, Map.of(), local).configuration();
+    }
+
+    void reload(String next) throws Exception {
+        broker.reload(configuration(directory, next));
+        yaml = next;
+    }
+
+    void restart() throws Exception {
+        close();
+        broker = Broker.start(configuration(directory, yaml));
+    }
+
+    int port(String name) {
+        return broker.endpoints().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .port();
+    }
+
+    RawClient track(RawClient client) {
+        clients.add(client);
+        return client;
+    }
+
+    RawClient open() {
+        return track(RawClient.connect(port("mqtt")));
+    }
+
+    RawClient client(ConnectPacket connect) {
+        RawClient client = open();
+        client.connect(connect);
+        return client;
+    }
+
+    /** The reason code of the CONNACK. */
+    int login(ConnectPacket connect) {
+        return open().tryConnect(connect).code();
+    }
+
+    Cli run(String line) {
+        return Cli.run((line + " --admin http://127.0.0.1:" + port("admin")).split(" "));
+    }
+
+    JsonNode json(String line) {
+        return JsonMapper.shared().readTree(run(line + " --json").out());
+    }
+
+    @Override
+    public void close() {
+        broker.stop();
+        clients.forEach(RawClient::close);
+    }
+}

@@ -1,0 +1,85 @@
+package io.rotamq.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.rotamq.testkit.RawClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+
+/** A certificate authority made with OpenSSL: ca.pem, crl.pem, and NAME.pem with NAME.key. */
+final class TestCa {
+    private static final String KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
+
+    private final Path directory;
+    private final Map<String, SSLContext> contexts = new HashMap<>();
+
+    TestCa(Path directory) throws Exception {
+        this.directory = directory;
+        Files.createFile(directory.resolve("index"));
+        Files.writeString(
+                directory.resolve("ca.cnf"),
+                "[ca]\ndefault_ca=c\n[c]\ndatabase=index\ndefault_md=sha256\ndefault_crl_days=2\n"
+                        + "certificate=ca.pem\nprivate_key=ca.key\n");
+        openssl("req -x509 " + KEY + " -keyout ca.key -out ca.pem -subj /CN=ca");
+        issue("server", "/CN=localhost");
+        writeList();
+    }
+
+    /** Its alternative names are NAME.example and urn:device:NAME. */
+    void issue(String name, String subject) throws Exception {
+        openssl(
+                ("req -x509 -CA ca.pem -CAkey ca.key %s -keyout %2$s.key -out %2$s.pem -subj %3$s"
+                                + " -addext basicConstraints=CA:FALSE"
+                                + " -addext subjectAltName=DNS:%2$s.example,URI:urn:device:%2$s")
+                        .formatted(KEY, name, subject));
+    }
+
+    void revoke(String name) throws Exception {
+        openssl("ca -config ca.cnf -revoke " + name + ".pem");
+        writeList();
+    }
+
+    private void writeList() throws Exception {
+        openssl("ca -config ca.cnf -gencrl -out next.pem");
+        Files.move(
+                directory.resolve("next.pem"),
+                directory.resolve("crl.pem"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Connects with the named certificate, or with none for "". A second call resumes TLS. */
+    RawClient open(int port, String name) throws IOException {
+        if (!contexts.containsKey(name)) {
+            SslContextBuilder tls =
+                    SslContextBuilder.forClient()
+                            .sslProvider(SslProvider.JDK)
+                            .trustManager(directory.resolve("ca.pem").toFile());
+            if (!name.isEmpty()) {
+                tls.keyManager(
+                        directory.resolve(name + ".pem").toFile(),
+                        directory.resolve(name + ".key").toFile());
+            }
+            contexts.put(name, ((JdkSslContext) tls.build()).context());
+        }
+        return RawClient.on(contexts.get(name).getSocketFactory().createSocket("127.0.0.1", port));
+    }
+
+    private void openssl(String arguments) throws Exception {
+        Process process =
+                new ProcessBuilder(("openssl " + arguments).split(" "))
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+}
