@@ -161,6 +161,10 @@ components:
         max-attempts: {type: integer}
         max-retry-delay: {type: string}
         dead-letter-topic: {type: string}
+        on-reject: {type: string, enum: [discard, redeliver, dead_letter]}
+        retry-delay: {type: string, example: 100ms}
+        max-inflight: {type: integer, description: "Per member; 0 for `session.max-inflight`."}
+        paused: {type: boolean}
     BacklogOptions:
       type: object
       properties:

@@ -3,7 +3,6 @@ package io.rotamq.core;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retry.DeadLetterSink;
@@ -102,8 +101,9 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
         if (group.pending() > 0) {
             shards[group.owner()].post(new Task.Drain(group));
         }
-        if (before.offlineMembers() == OfflineMembers.KEEP
-                && group.settings().offlineMembers() == OfflineMembers.SKIP) {
+        GroupSettings now = group.settings();
+        if (before.offlineMembers() != now.offlineMembers()
+                || before.delivery().maximumInflight() != now.delivery().maximumInflight()) {
             Roster roster = group.roster();
             for (int i = 0; i < roster.size(); i++) {
                 Member member = Member.of(roster.member(i));

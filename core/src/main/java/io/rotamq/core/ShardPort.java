@@ -64,6 +64,11 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public void schedule(long at, Runnable action) {
+        shard.loop().schedule(at, action);
+    }
+
+    @Override
     public @Nullable MessageStore messageStore() {
         return shard.storage().messageStore();
     }

@@ -185,6 +185,22 @@ public final class Cluster {
         return membership.isLive(name);
     }
 
+    /**
+     * The registered peers below that {@linkplain NodeRecord#featureLevel feature level}, by name;
+     * any thread.
+     */
+    public List<String> nodesBelow(int featureLevel) {
+        List<String> names = new ArrayList<>(0);
+        for (Peer peer : peers.all()) {
+            NodeRecord record = peer.record();
+            if (record != null && record.featureLevel() < featureLevel) {
+                names.add(peer.name());
+            }
+        }
+        names.sort(null);
+        return names;
+    }
+
     /** See {@link Membership#isComplete}. */
     public boolean isViewComplete() {
         return membership.isComplete();

@@ -51,6 +51,7 @@ public record ClusterPorts(
     }
 
     NodeRecord record() {
-        return new NodeRecord(incarnation, address, PROTOCOL, software, adopter);
+        return new NodeRecord(
+                incarnation, address, PROTOCOL, software, adopter, NodeRecord.FEATURE_LEVEL);
     }
 }

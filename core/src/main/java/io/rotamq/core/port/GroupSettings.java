@@ -6,6 +6,7 @@ package io.rotamq.core.port;
  * @param rule the origin of these settings, for display: {@code default}, or the rule's patterns
  * @param maximumMembers the limit on the group's sessions; further ones are refused
  * @param retry what happens to messages that members fail to acknowledge
+ * @param delivery how many jobs a member gets, and what its rejections do
  */
 public record GroupSettings(
         String rule,
@@ -13,7 +14,8 @@ public record GroupSettings(
         OfflineMembers offlineMembers,
         BacklogLimits backlog,
         int maximumMembers,
-        RetryPolicy retry) {
+        RetryPolicy retry,
+        DeliveryOptions delivery) {
 
     public static final GroupSettings DEFAULTS =
             new GroupSettings(
@@ -23,6 +25,24 @@ public record GroupSettings(
                     BacklogLimits.DEFAULTS,
                     1 << 20,
                     RetryPolicy.DEFAULTS);
+
+    /** With the default delivery options. */
+    public GroupSettings(
+            String rule,
+            Choice choice,
+            OfflineMembers offlineMembers,
+            BacklogLimits backlog,
+            int maximumMembers,
+            RetryPolicy retry) {
+        this(
+                rule,
+                choice,
+                offlineMembers,
+                backlog,
+                maximumMembers,
+                retry,
+                DeliveryOptions.DEFAULTS);
+    }
 
     /** With immediate and unlimited redelivery. */
     public GroupSettings(
@@ -35,7 +55,33 @@ public record GroupSettings(
     }
 
     public GroupSettings withRetry(RetryPolicy policy) {
-        return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, policy);
+        return new GroupSettings(
+                rule, choice, offlineMembers, backlog, maximumMembers, policy, delivery);
+    }
+
+    public GroupSettings withDelivery(DeliveryOptions options) {
+        return new GroupSettings(
+                rule, choice, offlineMembers, backlog, maximumMembers, retry, options);
+    }
+
+    /** What a negative acknowledgement does; MQTT asks for discarding [MQTT-4.8.2-6]. */
+    public enum OnReject {
+        DISCARD,
+        REDELIVER,
+        DEAD_LETTER
+    }
+
+    /**
+     * How jobs are handed to members.
+     *
+     * @param maximumInflight unacknowledged deliveries per member; 0 for the session's limit
+     * @param retryDelay milliseconds after a first rejection; doubles with each further one
+     * @param paused whether an operator has stopped dispatch
+     */
+    public record DeliveryOptions(
+            int maximumInflight, OnReject onReject, long retryDelay, boolean paused) {
+        public static final DeliveryOptions DEFAULTS =
+                new DeliveryOptions(0, OnReject.DISCARD, 100, false);
     }
 
     /** How the member for the next message is picked. */

@@ -41,4 +41,10 @@ public record RetryPolicy(
                 ? 0
                 : Math.min(maximumDelay, FIRST_DELAY << Math.min(doublings, MAXIMUM_DOUBLINGS));
     }
+
+    /** Milliseconds until the next attempt, if the first retry comes after {@code firstDelay}. */
+    public long backOff(long firstDelay, int failures) {
+        return Math.min(
+                maximumDelay, firstDelay << Math.clamp(failures - 1L, 0, MAXIMUM_DOUBLINGS));
+    }
 }

@@ -8,9 +8,24 @@ package io.rotamq.core.registry;
  * @param protocol its version of the link protocol
  * @param software version of the broker, for operators
  * @param adopter the node that runs this one in place of its dead process; otherwise empty
+ * @param featureLevel which options, records and frames it understands; 0 if it announces none
  */
 public record NodeRecord(
-        long incarnation, String address, int protocol, String software, String adopter) {
+        long incarnation,
+        String address,
+        int protocol,
+        String software,
+        String adopter,
+        int featureLevel) {
+
+    /** The feature level of this release. What a level adds is used once all nodes have it. */
+    public static final int FEATURE_LEVEL = 1;
+
+    public NodeRecord(
+            long incarnation, String address, int protocol, String software, String adopter) {
+        this(incarnation, address, protocol, software, adopter, 0);
+    }
+
     public NodeRecord(long incarnation, String address, int protocol, String software) {
         this(incarnation, address, protocol, software, "");
     }
@@ -27,7 +42,8 @@ public record NodeRecord(
                 fields.text("address", ""),
                 (int) fields.number("protocol", 1),
                 fields.text("software", "?"),
-                fields.text("adopter", ""));
+                fields.text("adopter", ""),
+                (int) fields.number("features", 0));
     }
 
     @Override
@@ -38,6 +54,9 @@ public record NodeRecord(
                         .with("address", address)
                         .with("protocol", protocol)
                         .with("software", software);
+        if (featureLevel > 0) {
+            fields = fields.with("features", featureLevel);
+        }
         return (isAdopted() ? fields.with("adopter", adopter) : fields).toString();
     }
 }

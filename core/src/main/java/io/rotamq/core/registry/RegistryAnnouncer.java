@@ -207,7 +207,7 @@ public final class RegistryAnnouncer implements Announcer {
                 session.isOnline(),
                 session.isPersistent(),
                 session.isDurable(),
-                attachment == null ? 0 : attachment.window(),
+                attachment == null ? 0 : member.limit().within(attachment.window()),
                 attachment == null ? Long.MAX_VALUE : attachment.maximumPacketSize(),
                 member.keys().globs(),
                 identifiers.length == 0 ? 0 : identifiers[0]);

@@ -1,5 +1,7 @@
 package io.rotamq.core.retry;
 
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
 
@@ -23,4 +25,15 @@ public interface DeadLetterSink {
      * @param done called once on the same shard, possibly before this returns
      */
     void publish(DeadLetter letter, TopicName topic, Consumer<Outcome> done);
+
+    /**
+     * Gives a dead letter's original to a plain group alone. {@link Outcome#UNMATCHED} if the group
+     * has no member.
+     *
+     * @param publisher client identifier of the original's publisher
+     */
+    default void redrive(
+            SubscriptionFilter group, Publish original, String publisher, Consumer<Outcome> done) {
+        done.accept(Outcome.UNMATCHED);
+    }
 }

@@ -5,5 +5,11 @@ package io.rotamq.core.retry;
  *
  * @param attempts failed so far, this one included
  * @param consumer client identifier of the consumer that had the message
+ * @param charged false if the message only waited behind failing ones: it is delayed as after so
+ *     many attempts, but never given up for it
  */
-public record Failure(int attempts, FailureReason reason, String consumer) {}
+public record Failure(int attempts, FailureReason reason, String consumer, boolean charged) {
+    public Failure(int attempts, FailureReason reason, String consumer) {
+        this(attempts, reason, consumer, true);
+    }
+}

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
  * How often messages went unacknowledged on this node. Kept apart from the messages, so that a
  * successful delivery costs nothing and a message that returns from another node is recognised.
  * Bounded: the entry that failed least recently is forgotten. Shared by all shards, and locked only
- * when a connection ends.
+ * when a connection ends or a delivery is rejected.
  */
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;
@@ -31,7 +31,9 @@ public final class FailureCounts {
         return ++countsOf(subscription, message).unacknowledged;
     }
 
-    /** The message is the likeliest cause of a connection's end; returns how often it was. */
+    /**
+     * The message was rejected, or is the likeliest cause of a connection's end; returns how often.
+     */
     public synchronized int countFailure(String subscription, Message message) {
         return ++countsOf(subscription, message).failures;
     }

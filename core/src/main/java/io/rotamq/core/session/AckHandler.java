@@ -86,11 +86,15 @@ public final class AckHandler {
     private static void finish(
             Session session, SessionChange.Finished finished, ReasonCode reasonCode) {
         Outbox outbox = session.outbox;
-        session.state().execute(finished);
         InflightDelivery delivery = finished.delivery();
         measure(session, delivery, reasonCode);
+        boolean returned =
+                reasonCode.isError() && outbox.failures.rejected(delivery, outbox.unfinished);
+        if (!returned) {
+            session.state().execute(finished);
+        }
         if (delivery.listener == null) {
-            count(session, delivery, reasonCode);
+            count(session, delivery, reasonCode, returned);
         } else {
             delivery.listener.settled(
                     reasonCode.isError()
@@ -103,14 +107,25 @@ public final class AckHandler {
         if (delivery.credited) {
             outbox.returnCredit();
         }
-        outbox.sender.end(delivery.keyLock);
+        if (delivery.member != null && delivery.member.limit().isSet()) {
+            session.groups.creditAvailable();
+        }
+        if (!returned) {
+            outbox.sender.end(delivery.keyLock);
+        }
     }
 
     /** Measures and traces the acknowledgement that ends a delivery. */
     private static void measure(Session session, InflightDelivery delivery, ReasonCode code) {
         if (delivery.sentAt != 0) { // 0 if it was sent before a restart or a migration
             LatencyRecorder latencies = session.port.meter().latencies();
-            latencies.record(Latency.ACK, (int) latencies.now() - delivery.sentAt);
+            int elapsed = (int) latencies.now() - delivery.sentAt;
+            latencies.record(Latency.ACK, elapsed);
+            Member member = delivery.member;
+            if (member != null) {
+                boolean oldest = delivery.previous == null || delivery.previous.member != member;
+                member.jobTimes().completed(latencies.now(), elapsed, oldest);
+            }
         }
         if (session.state().isTraced(delivery.message)) {
             String qos2 = code.isError() ? "PUBREC" : "PUBCOMP";
@@ -120,10 +135,13 @@ public final class AckHandler {
         }
     }
 
-    private static void count(Session session, InflightDelivery delivery, ReasonCode reasonCode) {
+    private static void count(
+            Session session, InflightDelivery delivery, ReasonCode reasonCode, boolean returned) {
         Member member = delivery.member;
         if (reasonCode.isError()) {
-            session.outbox.sender.drop(DropReason.NEGATIVE_ACK, member, delivery.message);
+            if (!returned) {
+                session.outbox.sender.drop(DropReason.NEGATIVE_ACK, member, delivery.message);
+            }
             if (member != null) {
                 member.tally().countRefused();
             }

@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureCounts;
@@ -12,8 +13,8 @@ import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a group member's failed delivery attempts: an acknowledgement that is overdue, and the
- * message that most likely ended a connection. Owned by the session's shard.
+ * Detects a group member's failed delivery attempts: a rejection, an acknowledgement that is
+ * overdue, and the message that most likely ended a connection. Owned by the session's shard.
  *
  * <p>Only one delivery fails per connection, so that prefetched messages do not share the fate of a
  * poison message. As a rule it is the oldest, which a sequential worker was processing. A
@@ -37,6 +38,10 @@ final class DeliveryFailureDetector {
     private @Nullable InflightDelivery timed;
 
     private long timedSince;
+
+    /** How many deliveries without a timeout were ahead of it at the last poll. */
+    private int ahead;
+
     private boolean timedOut;
     private long withdrawnEpoch = DispatchFence.NO_EPOCH;
 
@@ -55,11 +60,13 @@ final class DeliveryFailureDetector {
      * @return whether to poll again
      */
     boolean checkAckTimeout(long now) {
+        session.groups.measureJobs(now, inflight);
         InflightDelivery oldest = session.isOnline() ? inflight.first() : null;
-        while (oldest != null && ackTimeout(oldest) == 0) {
+        int aheadBefore = ahead;
+        for (ahead = 0; oldest != null && ackTimeout(oldest) == 0; ahead++) {
             oldest = oldest.next;
         }
-        if (oldest != timed) {
+        if (oldest != timed || ahead < aheadBefore) {
             timed = oldest;
             timedSince = now;
         } else if (oldest != null && now - timedSince >= ackTimeout(oldest)) {
@@ -92,32 +99,80 @@ final class DeliveryFailureDetector {
         timed = null;
         timedOut = false;
         Member member = failed == null ? null : failed.member;
-        if (failed == null || member == null || member.hasLeft()) {
+        if (failed == null || member == null || member.group().hasEnded()) {
             return;
         }
-        int attempts = counts.countFailure(subscription(failed), failed.message);
+        Failure failure = charge(failed, reason);
         RetryPolicy policy = member.group().settings().retry();
         // A QoS 2 exchange can only be completed by this session [MQTT-4.8.2-4].
         boolean withdrawn =
                 failed.qos == 1
-                        && (policy.isExhausted(attempts) || policy.delayAfter(attempts) > 0);
-        if (withdrawn || attempts >= REPEATED) {
-            port.meter()
-                    .event(
-                            FAILING,
-                            member.group(),
-                            "attempt %s (%s) by %s, publisher %s, topic %s"
-                                    .formatted(
-                                            attempts,
-                                            reason.label(),
-                                            session.clientId(),
-                                            failed.message.publisher().clientId(),
-                                            failed.message.topic()));
+                        && (policy.isExhausted(failure.attempts())
+                                || policy.delayAfter(failure.attempts()) > 0);
+        if (withdrawn || failure.attempts() >= REPEATED) {
+            log(member, failed, failure);
         }
         if (withdrawn) {
             withdrawnEpoch = session.window().epoch();
-            unfinished.withdraw(member, failed, new Failure(attempts, reason, session.clientId()));
+            unfinished.withdraw(member, failed, failure);
         }
+        if (reason == FailureReason.ACK_TIMEOUT && !member.group().ordersAcrossMembers()) {
+            deferNeighbours(member, failed, unfinished);
+        }
+    }
+
+    /**
+     * Deliveries that time out together again and again may all be bad. They are put behind the
+     * group's other messages without being charged, since they would fill every new window.
+     */
+    private void deferNeighbours(
+            Member member, InflightDelivery failed, UnfinishedDeliveries unfinished) {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            boolean neighbour = o.member == member && o != failed && o.qos == 1 && o.isOnWire();
+            int earlier =
+                    neighbour ? counts.countUnacknowledged(subscription(o), o.message) - 1 : 0;
+            if (earlier > 0) {
+                unfinished.withdrawOnly(
+                        member,
+                        o,
+                        new Failure(earlier, FailureReason.ACK_TIMEOUT, session.clientId(), false));
+            }
+        }
+    }
+
+    /** Returns a rejected delivery to its group; false if the group discards it. */
+    boolean rejected(InflightDelivery delivery, UnfinishedDeliveries unfinished) {
+        Member member = delivery.member;
+        if (member == null || member.group().settings().delivery().onReject() == OnReject.DISCARD) {
+            return false;
+        }
+        Failure failure = charge(delivery, FailureReason.REJECTED);
+        if (failure.attempts() >= REPEATED) {
+            log(member, delivery, failure);
+        }
+        unfinished.withdrawOnly(member, delivery, failure);
+        return true;
+    }
+
+    private Failure charge(InflightDelivery failed, FailureReason reason) {
+        return new Failure(
+                counts.countFailure(subscription(failed), failed.message),
+                reason,
+                session.clientId());
+    }
+
+    private void log(Member member, InflightDelivery failed, Failure failure) {
+        port.meter()
+                .event(
+                        FAILING,
+                        member.group(),
+                        "attempt %s (%s) by %s, publisher %s, topic %s"
+                                .formatted(
+                                        failure.attempts(),
+                                        failure.reason().label(),
+                                        session.clientId(),
+                                        failed.message.publisher().clientId(),
+                                        failed.message.topic()));
     }
 
     /**
@@ -135,7 +190,9 @@ final class DeliveryFailureDetector {
         InflightDelivery likeliest = null;
         int toBeat = 0;
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            int times = o.isOnWire() ? counts.countUnacknowledged(subscription(o), o.message) : 0;
+            // A member that has unsubscribed leaves on purpose, whatever it still holds.
+            boolean suspect = o.isOnWire() && (o.member == null || !o.member.hasLeft());
+            int times = suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0;
             if (likeliest == null && times > 0) {
                 likeliest = o;
                 toBeat = times > 1 ? Integer.MAX_VALUE : REPEATED - 1;

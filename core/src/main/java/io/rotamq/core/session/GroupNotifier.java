@@ -69,6 +69,55 @@ final class GroupNotifier {
         sendDueCreditUpdate();
     }
 
+    /** The largest {@code max-inflight} of the session and its groups. */
+    int windowWanted() {
+        int wanted = port.settings().sessions().maximumInflight();
+        for (Subscription subscription : subscriptions) {
+            Member member = subscription.member();
+            wanted = member == null ? wanted : Math.max(wanted, maximumInflight(member));
+        }
+        return wanted;
+    }
+
+    /**
+     * Gives each member its group's {@code max-inflight}. A window never shrinks during a
+     * connection, so in one that was widened the other members are held to the session's limit.
+     *
+     * @return whether a limit has changed
+     */
+    boolean limitMembers(int window) {
+        boolean changed = false;
+        for (Subscription subscription : subscriptions) {
+            Member member = subscription.member();
+            if (member != null) {
+                int maximum = maximumInflight(member);
+                changed |= member.limit().set(maximum < window ? maximum : 0);
+            }
+        }
+        return changed;
+    }
+
+    private int maximumInflight(Member member) {
+        int own = member.group().settings().delivery().maximumInflight();
+        return own > 0 ? own : port.settings().sessions().maximumInflight();
+    }
+
+    /** Tells other nodes and the groups that the members' windows have changed. */
+    void windowsChanged() {
+        forEach(routes::memberChanged);
+        creditAvailable();
+    }
+
+    /** Publishes the members' job times; once a second while deliveries are in flight. */
+    void measureJobs(long now, InflightTable inflight) {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member != null && o.isOnWire()) {
+                o.member.jobTimes().observe(now, (int) now - o.sentAt, o.message.age(now));
+            }
+        }
+        forEach(member -> member.jobTimes().publish(now));
+    }
+
     /** Other nodes were told that the session has no credit, and must be told when it has. */
     void markCreditUpdateDue() {
         creditUpdateDue = true;

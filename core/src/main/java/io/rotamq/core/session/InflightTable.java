@@ -83,6 +83,7 @@ final class InflightTable {
         }
         insert(delivery);
         size++;
+        count(delivery, 1);
         long charge = chargeOf(delivery);
         bytes += charge;
         if (charge > 0 && delivery.message.addHolder()) {
@@ -104,6 +105,7 @@ final class InflightTable {
         unlink(delivery);
         delete(delivery);
         size--;
+        count(delivery, -1);
         releaseMemory(delivery);
         if (size == 0) {
             longestProbe = 0;
@@ -111,6 +113,12 @@ final class InflightTable {
         // A group member's window empties and refills all the time; its session trims periodically.
         if (delivery.member == null || delivery.listener != null) {
             trim();
+        }
+    }
+
+    private static void count(InflightDelivery delivery, int change) {
+        if (delivery.member != null) {
+            delivery.member.limit().add(change);
         }
     }
 

@@ -9,6 +9,7 @@ import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -77,6 +78,12 @@ final class Outbox {
         if (inflight.size() > 0) {
             schedulePurge();
         }
+    }
+
+    /** Enlarges the window of the current connection. */
+    void widen(int size) {
+        quota.widen(size);
+        sendQueued();
     }
 
     /**
@@ -223,7 +230,8 @@ final class Outbox {
 
     private boolean hasNext() {
         limits.dropTooOld();
-        return !queue.isEmpty();
+        Member member = queue.isEmpty() ? null : queue.first().member();
+        return member == null ? !queue.isEmpty() : member.limit().allowsSending();
     }
 
     /**

@@ -228,4 +228,13 @@ public final class PlainSubscriptionIndex {
         }
         return before.size() == 1 ? null : before.without(at);
     }
+
+    /** Internal. The sessions that may receive the topic by a plain subscription. */
+    public List<Session> subscribers(TopicName topic) {
+        return Arrays.stream(resolve(topic))
+                .map(PlainSubscriber::session)
+                .distinct()
+                .filter(session -> mayReceive(session, topic))
+                .toList();
+    }
 }

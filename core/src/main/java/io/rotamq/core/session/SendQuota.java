@@ -28,6 +28,13 @@ final class SendQuota {
         spare = receiveMaximum;
     }
 
+    /** Enlarges the quota of the current connection. The new credit is spare. */
+    void widen(int size) {
+        assert size >= limit : "claimed credit cannot be taken back";
+        spare += size - limit;
+        limit = size;
+    }
+
     /** Opens the window with the credit that resuming the session did not use. */
     void open() {
         window.open(spare);

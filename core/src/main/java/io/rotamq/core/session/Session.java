@@ -226,11 +226,14 @@ public final class Session implements Recipient, LogSubject {
      */
     public void attach(Connection connection, ClientLimits limits) {
         sizeLimited = limits.maximumPacketSize() == UNLIMITED ? null : connection;
-        int inflight = port.settings().sessions().maximumInflight();
-        int window = Math.min(inflight, limits.receiveMaximum());
+        int window = Math.min(groups.windowWanted(), limits.receiveMaximum());
+        groups.limitMembers(window);
         connectionDetails =
                 new ConnectionDetails(
-                        connection.info().remoteAddress(), window, limits.maximumPacketSize());
+                        connection.info().remoteAddress(),
+                        window,
+                        limits.maximumPacketSize(),
+                        limits.receiveMaximum());
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;
@@ -272,8 +275,29 @@ public final class Session implements Recipient, LogSubject {
         fence.lift();
     }
 
-    /** Returns an offline member's messages if its group's new policy does not queue them. */
+    /**
+     * Enlarges the current connection's window to that size or to what its groups want, up to its
+     * Receive Maximum.
+     */
+    public void widenWindow(int wanted) {
+        ConnectionDetails before = connectionDetails;
+        if (before != null) {
+            ConnectionDetails details = before.widened(Math.max(wanted, groups.windowWanted()));
+            connectionDetails = details;
+            boolean limitsChanged = groups.limitMembers(details.window());
+            if (limitsChanged || details.window() != before.window()) {
+                outbox.widen(details.window());
+                groups.windowsChanged();
+            }
+        }
+    }
+
+    /**
+     * Applies a new {@code max-inflight}, and returns an offline member's messages if the group no
+     * longer queues them.
+     */
     public void policyChanged(Member member) {
+        widenWindow(0);
         if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
             outbox.unfinished.returnOffline(member);
         }

@@ -124,6 +124,9 @@ final class SessionSubscriptions {
             member = routes.join(filter, session, grant, keys);
         }
         index(new Subscription(session, filter, grant, member, record.since()), before);
+        if (member != null) {
+            session.widenWindow(0);
+        }
     }
 
     private void index(Subscription subscription, @Nullable Subscription before) {

@@ -5,6 +5,7 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,23 @@ final class SharedDeliveries {
                 && maySendAtOnce(outbox, member, epoch)
                 && outbox.sender.trySend(member, grant, message, keyLock)) {
             outbox.schedulePurge();
+            endReservation(session, member);
             return;
         }
         QueuedDelivery next = new QueuedDelivery(message, grant, member, keyLock, ref);
         receive(session, next, member, epoch);
         if (next.qos() > 0) {
             outbox.claimArrived(epoch);
+            if (epoch != DispatchAttempt.QUEUED_OFFLINE) {
+                endReservation(session, member);
+            }
+        }
+    }
+
+    /** Until now the message counted twice or in vain, which may have kept another waiting. */
+    private static void endReservation(Session session, Member member) {
+        if (member.limit().endReservation() && member.limit().room() > 0) {
+            session.groups.creditAvailable();
         }
     }
 

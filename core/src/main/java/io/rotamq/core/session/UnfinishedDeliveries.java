@@ -83,11 +83,7 @@ final class UnfinishedDeliveries {
         Returns returns = new Returns(port);
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             if (o == failed || (ordered && o.member == member && o.qos == 1)) {
-                state.execute(new SessionChange.Finished(o, Disposition.RETURNED));
-                state.traceReturn(o, failure.reason().label());
-                returns.add(
-                        member,
-                        backlogEntry(o.asQueued()).withFailure(o == failed ? failure : null));
+                returns.add(member, takeBack(o, failure).withFailure(o == failed ? failure : null));
             }
         }
         returnQueued(other -> ordered && other == member, returns);
@@ -96,11 +92,30 @@ final class UnfinishedDeliveries {
     }
 
     /**
-     * After the member has left, a delivery is offered only if it locks a key, which would stay
-     * blocked.
+     * Returns one delivery to its group for good, and leaves the member's others where they are.
      */
+    void withdrawOnly(Member member, InflightDelivery failed, Failure failure) {
+        Returns returns = new Returns(port);
+        returns.add(member, takeBack(failed, failure).withFailure(failure));
+        returns.send();
+    }
+
+    private BacklogEntry takeBack(InflightDelivery delivery, Failure failure) {
+        state.execute(new SessionChange.Finished(delivery, Disposition.RETURNED));
+        state.traceReturn(delivery, failure.reason().label());
+        MessageStore messageStore = port.messageStore();
+        if (delivery.qos == 2 && delivery.ref != null && messageStore != null) {
+            // The client has refused it, so recovery need not fear a duplicate.
+            messageStore.markUnsent(delivery.ref.inBacklog());
+        }
+        return backlogEntry(delivery.asQueued());
+    }
+
+    /** If the group has ended, only this session can still complete a delivery. */
     private static boolean mayGoToOthers(InflightDelivery delivery, Member member) {
-        return member.hasLeft() ? delivery.keyLock != null : !member.queuesWhileOffline();
+        return member.hasLeft()
+                ? delivery.keyLock != null || !member.group().hasEnded()
+                : !member.queuesWhileOffline();
     }
 
     private void offer(InflightDelivery delivery, Member member, Returns returns) {

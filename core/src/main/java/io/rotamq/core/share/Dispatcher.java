@@ -120,6 +120,7 @@ public final class Dispatcher {
     void returnCredit(Member member, Message message) {
         long epoch = attempt().epoch();
         if (epoch >= 0 && attempt().grant().qosOf(message) > 0) {
+            member.limit().endReservation();
             port.unclaim(member, epoch);
         }
     }

@@ -229,8 +229,17 @@ public final class Group implements LogSubject {
         assert remaining >= 0 : "dispatch was resumed more often than paused";
     }
 
+    /**
+     * An operator's pause stops deliveries to members, but not forwarding to the backlog's owner.
+     */
     boolean isPaused() {
-        return pauses.get() > 0;
+        GroupPolicy now = policy;
+        return pauses.get() > 0 || (now.settings().delivery().paused() && now.keyOwner() == null);
+    }
+
+    /** Whether messages can leave the backlog, so that slowing its publishers may help. */
+    boolean isConsuming() {
+        return roster.hasOnlineMember() && !settings().delivery().paused();
     }
 
     /**
@@ -307,6 +316,22 @@ public final class Group implements LogSubject {
         return backlog.policy().locksKeysLocally()
                 ? backlog.lock(backlog.queueOf(message), this, message)
                 : null;
+    }
+
+    /** Publishes the backlog's statistics; once a second on the owner shard while there is one. */
+    void measureBacklog(long now) {
+        BacklogQueue queue = backlog.oldest();
+        BacklogEntry first = queue == null ? null : queue.peek();
+        long oldest = first == null ? 0 : first.message().age(now);
+        for (RetryScheduler.Retry retry : backlog.retries()) {
+            oldest = Math.max(oldest, retry.entry.message().age(now));
+        }
+        int ready = backlog.unassigned(false).size() + backlog.unassigned(true).size();
+        Roster members = roster;
+        for (int i = 0; i < members.size(); i++) {
+            ready += Member.of(members.member(i)).waitingQueues();
+        }
+        pending.measured(oldest, ready);
     }
 
     /** Ends the group if its last member has left. The caller holds the monitor. */

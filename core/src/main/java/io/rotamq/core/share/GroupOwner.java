@@ -251,6 +251,7 @@ public final class GroupOwner {
             retries.tick(group);
             purge(group);
             limiter.tick(group);
+            group.measureBacklog(port.now());
             afterChange(group);
         }
     }

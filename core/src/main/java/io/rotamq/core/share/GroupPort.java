@@ -12,6 +12,9 @@ public interface GroupPort {
     /** Milliseconds of the core's clock. */
     long now();
 
+    /** Runs the action on this shard at that time. By default it is left to the periodic tick. */
+    default void schedule(long at, Runnable action) {}
+
     /**
      * Posts a message to the member's shard, behind everything posted there before.
      *

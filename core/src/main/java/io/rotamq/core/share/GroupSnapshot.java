@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
@@ -9,6 +10,7 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
 import io.rotamq.core.strategy.Window;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the next or active client; null if that depends on the message
  * @param members in rotation order
  * @param drops the group's dropped messages since its creation, for each reason that occurred
+ * @param jobs this node's part of the group's work
  */
 public record GroupSnapshot(
         String shareName,
@@ -32,7 +35,37 @@ public record GroupSnapshot(
         @Nullable String next,
         Waiting waiting,
         List<MemberSnapshot> members,
-        Map<DropReason, Long> drops) {
+        Map<DropReason, Long> drops,
+        Jobs jobs) {
+
+    /**
+     * The group's work on this node. Times are refreshed once a second.
+     *
+     * @param inflight deliveries that connected members have not acknowledged
+     * @param oldestMillis the age of the oldest message that is queued or in flight; 0 if none is
+     * @param longestRunningMillis the longest time that a member has spent on its current job
+     * @param jobMillis the recent mean time of a job; negative if none has ended
+     * @param runnable how many workers could be busy now, given the order that the strategy keeps
+     */
+    public record Jobs(
+            int inflight,
+            long oldestMillis,
+            long longestRunningMillis,
+            double jobMillis,
+            int runnable) {
+        public static final Jobs NONE = new Jobs(0, 0, 0, -1, 0);
+    }
+
+    /**
+     * What a member works on. Only its own node knows the figures.
+     *
+     * @param runningMillis the time spent on its oldest unacknowledged job, without the time behind
+     *     earlier ones
+     * @param standby whether it is connected, and gets nothing until the active member leaves
+     */
+    public record Work(int inflight, long runningMillis, boolean standby) {
+        public static final Work NONE = new Work(0, 0, false);
+    }
 
     /**
      * The group's backlog.
@@ -86,7 +119,8 @@ public record GroupSnapshot(
             boolean keepsTurn,
             List<String> keyFilters,
             @Nullable ConnectionSnapshot connection,
-            Tally.Counts counts) {}
+            Tally.Counts counts,
+            Work work) {}
 
     /**
      * A member's current connection.
@@ -119,11 +153,13 @@ public record GroupSnapshot(
     static GroupSnapshot of(Group group, DropCounts drops) {
         Roster roster = group.roster();
         List<MemberSnapshot> members = new ArrayList<>(roster.size());
-        for (int i = 0; i < roster.size(); i++) {
-            members.add(member(Member.of(roster.member(i))));
-        }
         Strategy strategy = group.strategy();
         Candidate next = strategy.next(roster);
+        Candidate active = hasOneActiveMember(group) ? next : null;
+        for (int i = 0; i < roster.size(); i++) {
+            Member member = Member.of(roster.member(i));
+            members.add(member(member, active != null && !active.equals(member)));
+        }
         return new GroupSnapshot(
                 group.shareName(),
                 group.filter().toString(),
@@ -133,7 +169,61 @@ public record GroupSnapshot(
                 next == null ? null : next.recipient().clientId(),
                 waiting(group),
                 members,
-                drops.byReason());
+                drops.byReason(),
+                jobs(group, roster));
+    }
+
+    private static boolean hasOneActiveMember(Group group) {
+        StrategyName strategy = group.settings().choice().strategy();
+        return strategy == StrategyName.FAILOVER || strategy == StrategyName.EXCLUSIVE;
+    }
+
+    private static Jobs jobs(Group group, Roster roster) {
+        int inflight = 0;
+        int busy = 0;
+        long oldest = group.pending.oldestMillis();
+        long running = 0;
+        DoubleSummaryStatistics times = new DoubleSummaryStatistics();
+        for (int i = 0; i < roster.size(); i++) {
+            Member member = Member.of(roster.member(i));
+            Work work = work(member, false);
+            if (work.inflight() > 0) {
+                inflight += work.inflight();
+                busy++;
+                running = Math.max(running, work.runningMillis());
+                oldest = Math.max(oldest, member.jobTimes().oldestMillis());
+            }
+            if (member.jobTimes().meanMillis() >= 0) {
+                times.accept(member.jobTimes().meanMillis());
+            }
+        }
+        return new Jobs(
+                inflight,
+                oldest,
+                running,
+                times.getCount() == 0 ? -1 : times.getAverage(),
+                runnable(group, inflight, busy));
+    }
+
+    /** A key is one job at a time; a topic or publisher with affinity needs one member. */
+    private static int runnable(Group group, int inflight, int busyMembers) {
+        int queued = Math.max(0, group.pending() - group.backlog.retrying());
+        int readyQueues = Math.min(queued, group.pending.readyQueues());
+        if (hasOneActiveMember(group)) {
+            return Math.min(1, inflight + queued);
+        }
+        if (group.ordersByKey()) {
+            return inflight + readyQueues;
+        }
+        return group.hasAffinity() ? Math.max(busyMembers, readyQueues) : inflight + queued;
+    }
+
+    private static Work work(Member member, boolean passive) {
+        if (!member.recipient().isOnline()) {
+            return Work.NONE;
+        }
+        int inflight = member.limit().inflight();
+        return new Work(inflight, inflight == 0 ? 0 : member.jobTimes().runningMillis(), passive);
     }
 
     private static Waiting waiting(Group group) {
@@ -148,10 +238,11 @@ public record GroupSnapshot(
                 group.backlog.retrying());
     }
 
-    private static MemberSnapshot member(Member member) {
+    private static MemberSnapshot member(Member member, boolean passive) {
         Recipient recipient = member.recipient();
         ConnectionDetails details = recipient.connectionDetails();
         Window window = recipient.window();
+        int size = details == null ? 0 : member.limit().within(details.window());
         return new MemberSnapshot(
                 recipient.clientId(),
                 recipient.node(),
@@ -163,9 +254,10 @@ public record GroupSnapshot(
                         ? null
                         : new ConnectionSnapshot(
                                 details.remoteAddress(),
-                                details.window(),
-                                Math.max(0, details.window() - window.free()),
+                                size,
+                                Math.max(0, size - Math.min(window.free(), member.limit().room())),
                                 window.peek() == Window.BLOCKED),
-                member.tally().counts());
+                member.tally().counts(),
+                work(member, passive));
     }
 }

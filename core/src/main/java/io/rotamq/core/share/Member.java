@@ -9,6 +9,7 @@ import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.workload.JobTimes;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Member extends Candidate {
     private final Group group;
     private final Tally tally = new Tally();
+    private final JobTimes jobTimes = new JobTimes();
     private volatile boolean left;
     private volatile long joined;
 
@@ -29,6 +31,10 @@ public final class Member extends Candidate {
     public Member(Group group, Recipient recipient, Grant grant) {
         super(recipient, grant);
         this.group = group;
+        if (recipient.isLocal()) {
+            // Holds from the first message on; another node enforces it for its own members.
+            limit().set(group.settings().delivery().maximumInflight());
+        }
     }
 
     /** Every candidate in a group's roster is a member. */
@@ -43,6 +49,11 @@ public final class Member extends Candidate {
     /** Counts for operators; written by the shard of the session. */
     public Tally tally() {
         return tally;
+    }
+
+    /** How long its jobs take; written by the shard of the session. */
+    public JobTimes jobTimes() {
+        return jobTimes;
     }
 
     /** The registry revision at which other nodes could first see it; 0 while that is unknown. */
@@ -70,6 +81,14 @@ public final class Member extends Candidate {
      */
     public long backlog() {
         return waitList == null ? 0 : waitList.sum(BacklogQueue::size);
+    }
+
+    /**
+     * The number of backlog queues that wait for it; approximate on other shards than the owner.
+     */
+    int waitingQueues() {
+        IndexedHeap<BacklogQueue> queues = waitList;
+        return queues == null ? 0 : queues.size();
     }
 
     @Override

@@ -20,6 +20,8 @@ final class PendingCounts {
     private volatile int qos0;
     private volatile int qos1And2;
     private volatile long bytes;
+    private volatile long oldestMillis;
+    private volatile int readyQueues;
 
     int messages() {
         return qos1And2 + qos0;
@@ -44,6 +46,24 @@ final class PendingCounts {
         long bytesLeft = BYTES.addAndGet(this, -message.size());
         assert messagesLeft >= 0 && bytesLeft >= 0
                 : "a message left the backlog without being counted";
+        if (bytesLeft == 0 && (oldestMillis | readyQueues) != 0) {
+            measured(0, 0);
+        }
+    }
+
+    /** The age of the oldest message when it was last measured. */
+    long oldestMillis() {
+        return oldestMillis;
+    }
+
+    /** How many queues then waited for nothing but a member. */
+    int readyQueues() {
+        return readyQueues;
+    }
+
+    void measured(long oldest, int ready) {
+        oldestMillis = oldest;
+        readyQueues = ready;
     }
 
     private int addMessages(int qos, int change) {

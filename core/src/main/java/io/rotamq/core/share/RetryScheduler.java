@@ -2,11 +2,13 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.retry.Failure;
+import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the messages that keep failing, and dead-letters or drops them when their attempts are
  * exhausted. Until then a message keeps its store record and its key lock, so a crash can duplicate
- * a dead letter but not lose it. Runs on the tick of the groups' owner shard.
+ * a dead letter but not lose it. Runs on the groups' owner shard.
  */
 final class RetryScheduler {
     /** A failed message, until its next attempt or until its dead letter is committed. */
@@ -28,6 +30,7 @@ final class RetryScheduler {
         private final Failure failure;
         private final long failedAt;
         private boolean publishing;
+        private boolean ended;
 
         private Retry(BacklogEntry entry, Failure failure, long failedAt) {
             this.entry = entry;
@@ -35,6 +38,9 @@ final class RetryScheduler {
             this.failedAt = failedAt;
         }
     }
+
+    /** Longer delays are left to the tick, so that no timer keeps a message that was purged. */
+    private static final long TIMER_LIMIT = 10_000;
 
     private final GroupPort port;
     private final BacklogAccounting accounting;
@@ -54,10 +60,34 @@ final class RetryScheduler {
     }
 
     void schedule(Group group, BacklogEntry entry, Failure failure) {
-        if (!group.settings().retry().isExhausted(failure.attempts())) {
+        Retry retry = new Retry(entry.withFailure(null), failure, port.now());
+        group.backlog.addRetry(retry);
+        long delay = isGivenUp(group.settings(), failure) ? 0 : delay(group.settings(), failure);
+        if (delay > 0) {
             meter.count(Counter.SHARED_RETRIES_DELAYED);
         }
-        group.backlog.addRetry(new Retry(entry.withFailure(null), failure, port.now()));
+        if (delay < TIMER_LIMIT) {
+            port.schedule(
+                    retry.failedAt + delay,
+                    () -> {
+                        if (advance(group, retry)) {
+                            drain.accept(group);
+                        }
+                    });
+        }
+    }
+
+    private static boolean isGivenUp(GroupSettings settings, Failure failure) {
+        boolean refused =
+                failure.reason() == FailureReason.REJECTED
+                        && settings.delivery().onReject() == OnReject.DEAD_LETTER;
+        return failure.charged() && (refused || settings.retry().isExhausted(failure.attempts()));
+    }
+
+    private static long delay(GroupSettings settings, Failure failure) {
+        return failure.reason() == FailureReason.REJECTED
+                ? settings.retry().backOff(settings.delivery().retryDelay(), failure.attempts())
+                : settings.retry().delayAfter(failure.attempts());
     }
 
     /** Drops the delayed messages; one that is being dead-lettered completes. */
@@ -77,25 +107,33 @@ final class RetryScheduler {
 
     /** Does what is due by the group's current policy, so that a changed rule applies at once. */
     void tick(Group group) {
-        RetryPolicy policy = group.settings().retry();
         boolean requeued = false;
         for (Retry retry : group.backlog.retries()) {
-            if (retry.publishing) {
-                continue;
-            }
-            int attempts = retry.failure.attempts();
-            if (policy.isExhausted(attempts)) {
-                giveUp(group, retry, policy.deadLetterTopic());
-            } else if (stopping
-                    || group.hasEnded()
-                    || port.now() - retry.failedAt >= policy.delayAfter(attempts)) {
-                requeue(group, retry);
-                requeued = true;
-            }
+            requeued |= advance(group, retry);
         }
         if (requeued) {
             drain.accept(group);
         }
+    }
+
+    /** Gives the message up, or requeues it if that is due; true if it was requeued. */
+    private boolean advance(Group group, Retry retry) {
+        if (retry.publishing || retry.ended) {
+            return false;
+        }
+        GroupSettings settings = group.settings();
+        if (isGivenUp(settings, retry.failure)) {
+            giveUp(group, retry, settings.retry().deadLetterTopic());
+            return false;
+        }
+        boolean due =
+                stopping
+                        || group.hasEnded()
+                        || port.now() - retry.failedAt >= delay(settings, retry.failure);
+        if (due) {
+            requeue(group, retry);
+        }
+        return due;
     }
 
     /**
@@ -104,6 +142,7 @@ final class RetryScheduler {
     private static void requeue(Group group, Retry retry) {
         Backlog backlog = group.backlog;
         BacklogEntry entry = retry.entry;
+        retry.ended = true;
         backlog.removeRetry(retry);
         backlog.returned(entry);
         BacklogQueue queue = backlog.queueOf(entry.message());
@@ -155,6 +194,7 @@ final class RetryScheduler {
 
     private void remove(Group group, Retry retry) {
         BacklogEntry entry = retry.entry;
+        retry.ended = true;
         group.backlog.removeRetry(retry);
         group.backlog.returned(entry);
         port.drop(entry.ref());

@@ -1,6 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.index.Ranked;
+import io.rotamq.core.workload.InflightLimit;
 
 /**
  * A group member as a strategy sees it: its position, grant, key filter and window. Read by any
@@ -10,6 +11,7 @@ public abstract class Candidate implements Ranked {
     private final Recipient recipient;
     private final Window window;
     private final long hash;
+    private final InflightLimit limit = new InflightLimit();
     private volatile Grant grant;
     private volatile KeyFilter keys = KeyFilter.ALL_KEYS;
 
@@ -32,6 +34,44 @@ public abstract class Candidate implements Ranked {
     /** The session's window, the same for its whole life. */
     final Window window() {
         return window;
+    }
+
+    /** Its deliveries in flight, and the group's limit on them. */
+    public final InflightLimit limit() {
+        return limit;
+    }
+
+    /**
+     * {@link Window#claim} within the group's limit. Whoever uses or returns the credit must
+     * {@linkplain InflightLimit#endReservation end the reservation}.
+     */
+    public final long claim() {
+        if (!limit.isSet()) {
+            return window.claim();
+        }
+        long answer = window.peek();
+        if (answer < 0) {
+            return answer;
+        }
+        if (!limit.reserve()) {
+            return Window.FULL;
+        }
+        answer = window.claim();
+        if (answer < 0) {
+            limit.endReservation();
+        }
+        return answer;
+    }
+
+    /** Like {@link #claim}, but takes no credit. */
+    final long peek() {
+        long answer = window.peek();
+        return answer >= 0 && limit.room() == 0 ? Window.FULL : answer;
+    }
+
+    /** {@link Window#room} within the group's limit. */
+    public final int room() {
+        return Math.min(window.room(), limit.room());
     }
 
     public final Grant grant() {

@@ -6,10 +6,27 @@ package io.rotamq.core.strategy;
  * @param remoteAddress the client's address
  * @param window the number of QoS 1 and 2 deliveries that may be in flight
  * @param maximumPacketSize the client's Maximum Packet Size, in bytes
+ * @param receiveMaximum the client's own limit, up to which the window may be widened
  */
-public record ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
-    /** For a client without a Maximum Packet Size. */
+public record ConnectionDetails(
+        String remoteAddress, int window, long maximumPacketSize, int receiveMaximum) {
+
+    /** For a client that does not limit the size of packets. */
     public ConnectionDetails(String remoteAddress, int window) {
         this(remoteAddress, window, Long.MAX_VALUE);
+    }
+
+    /** For a window that cannot be widened. */
+    public ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
+        this(remoteAddress, window, maximumPacketSize, window);
+    }
+
+    /** With a window of at least that size, as far as the client allows. */
+    public ConnectionDetails widened(int wanted) {
+        return new ConnectionDetails(
+                remoteAddress,
+                Math.clamp(wanted, window, receiveMaximum),
+                maximumPacketSize,
+                receiveMaximum);
     }
 }

@@ -101,7 +101,7 @@ public final class DispatchAttempt {
             return skip(member, SkipReason.WINDOW_FULL);
         }
         boolean usesCredit = offered.qosOf(message) > 0;
-        long answer = usesCredit && !dryRun ? member.window().claim() : member.window().peek();
+        long answer = usesCredit ? credit(member) : member.window().peek();
         if (answer == Window.OFFLINE && usesCredit && member.queuesWhileOffline()) {
             answer = QUEUED_OFFLINE;
         } else if (answer < 0) {
@@ -111,6 +111,10 @@ public final class DispatchAttempt {
         grant = offered;
         epoch = answer;
         return true;
+    }
+
+    private long credit(Candidate member) {
+        return dryRun ? member.peek() : member.claim();
     }
 
     /** A returned credit belongs to the queues that already wait for this member. */

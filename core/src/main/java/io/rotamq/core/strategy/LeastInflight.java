@@ -91,7 +91,7 @@ final class LeastInflight implements Strategy {
     }
 
     private static int room(Roster roster, int index) {
-        return Math.min(roster.inRotation(index).window().room(), MAXIMUM_CREDIT);
+        return Math.min(roster.inRotation(index).room(), MAXIMUM_CREDIT);
     }
 
     /** Tries all other members in rotation order. */

@@ -8,6 +8,7 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
 import java.util.ArrayList;
@@ -150,18 +151,43 @@ public final class NodeSharing implements Sharing {
     @Override
     public void set(SharingRule rule, boolean merged)
             throws ConfigurationException, UnconfirmedChangeException {
-        if (clusterRules == null) {
-            setStandalone(rule, merged);
-        } else {
-            rules.with(rule, merged); // throws if there would be too many
-            clusterRules.set(rule, merged);
-            applyClusterRules();
+        SharingRules before = rules;
+        SharingRule change = merged ? before.keepingValuesInForce(rule) : rule;
+        before.check(change, merged);
+        refuseIfUnreadable(change);
+        put(change, merged);
+        if (merged) {
+            for (SharingRule overtaken : before.overtakenBy(rule)) {
+                put(overtaken, false);
+            }
         }
         LOG.info(
                 "Rule for share {} and filter {} set: {}",
                 rule.share().pattern(),
                 rule.filter().pattern(),
                 rule.explicitOptions());
+    }
+
+    /** A node ignores a whole rule that has an option which it does not know. */
+    private void refuseIfUnreadable(SharingRule rule) throws ConfigurationException {
+        Cluster cluster = node.cluster();
+        List<String> older = cluster == null ? List.of() : cluster.nodesBelow(1);
+        if (!older.isEmpty() && !rule.newerKeys().isEmpty()) {
+            throw ConfigurationException.at(
+                    new Origin.Request(),
+                    rule.newerKeys().getFirst(),
+                    "needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
+        }
+    }
+
+    private void put(SharingRule rule, boolean merged)
+            throws ConfigurationException, UnconfirmedChangeException {
+        if (clusterRules == null) {
+            setStandalone(rule, merged);
+        } else {
+            clusterRules.set(rule, merged);
+            applyClusterRules();
+        }
     }
 
     private synchronized void setStandalone(SharingRule rule, boolean merged)

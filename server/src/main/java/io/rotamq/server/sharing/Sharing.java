@@ -41,7 +41,8 @@ public interface Sharing {
     /**
      * Sets a rule, as {@link SharingRules#with} says. The change applies to the next message.
      *
-     * @throws ConfigurationException when there are too many rules
+     * @throws ConfigurationException when there are too many rules, or the rule could not take
+     *     effect
      * @throws UnconfirmedChangeException in a cluster, when etcd did not confirm the change
      * @throws io.rotamq.core.port.StoreException when it cannot be stored; nothing is changed then
      */

@@ -55,7 +55,7 @@ public final class CreditUpdates {
 
         /** The member's free credit now. */
         int free() {
-            return session.isOnline() ? session.window().room() : 0;
+            return session.isOnline() ? member.room() : 0;
         }
 
         /** Whether the peer assumes at most half of the member's free credit. */

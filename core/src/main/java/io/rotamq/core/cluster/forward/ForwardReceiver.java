@@ -171,6 +171,7 @@ public final class ForwardReceiver {
         Verdict refusal = refusal(session, member, grant, message);
         if (refusal != null) {
             if (claim >= 0 && grant.qosOf(message) > 0) {
+                member.limit().endReservation();
                 session.unclaim(claim);
             }
             answer(peer, frame.id(), refusal, reportCredit(credit));
@@ -201,7 +202,7 @@ public final class ForwardReceiver {
      */
     private static long claim(Session session, Member member, Grant grant, Message message) {
         boolean counted = grant.qosOf(message) > 0;
-        long claim = counted ? session.window().claim() : session.window().peek();
+        long claim = counted ? member.claim() : session.window().peek();
         return claim == Window.OFFLINE && counted && member.queuesWhileOffline()
                 ? DispatchAttempt.QUEUED_OFFLINE
                 : claim;

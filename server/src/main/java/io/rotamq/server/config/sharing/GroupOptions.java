@@ -170,6 +170,7 @@ public final class GroupOptions {
         limits.put("slow-limit", BACKLOG_SLOW_LIMIT.type().show(slowLimit));
         options.put("backlog", limits);
         options.putAll(RetryOptions.describe(settings.retry()));
+        options.putAll(RetryOptions.describe(settings.delivery()));
         return options;
     }
 
@@ -192,6 +193,7 @@ public final class GroupOptions {
                         Math.min(values.get(BACKLOG_HIGH_WATER), maximum),
                         values.get(BACKLOG_SLOW_LIMIT).toMillis()),
                 values.get(MAX_MEMBERS),
-                RetryOptions.policy(values));
+                RetryOptions.policy(values),
+                RetryOptions.delivery(values));
     }
 }

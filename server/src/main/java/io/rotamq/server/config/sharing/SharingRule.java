@@ -1,6 +1,5 @@
 package io.rotamq.server.config.sharing;
 
-import io.rotamq.core.port.GroupSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.Origin;
@@ -12,12 +11,13 @@ import io.rotamq.server.config.parser.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Options for the groups whose share name and filter match two patterns, from the file or set at
- * runtime. Omitted options follow the default. Immutable.
+ * runtime. Omitted options follow the rules below it. Immutable.
  */
 public final class SharingRule {
     private static final String PREFIX = "sharing.";
@@ -42,7 +42,7 @@ public final class SharingRule {
                     Stream.of(
                                     PATTERNS,
                                     GroupOptions.all(GroupOptions.STRATEGY),
-                                    List.of(GroupOptions.ENABLED))
+                                    List.of(RetryOptions.PAUSED, GroupOptions.ENABLED))
                             .<Setting<?>>flatMap(List::stream)
                             .toList());
 
@@ -120,6 +120,39 @@ public final class SharingRule {
         return share().equals(share) && filter().equals(filter);
     }
 
+    /** Whether it applies to that group. */
+    boolean appliesTo(String shareName, String topicFilter) {
+        return share().matches(shareName) && filter().matches(topicFilter);
+    }
+
+    /** Whether it applies to every group that the other does. */
+    boolean covers(SharingRule other) {
+        return appliesTo(other.share().pattern(), other.filter().pattern());
+    }
+
+    /** The keys of the options that it sets. */
+    Set<String> optionKeys() {
+        return options().keySet();
+    }
+
+    /** This runtime rule without those options. */
+    SharingRule without(Set<String> keys) throws ConfigurationException {
+        Map<String, String> kept = texts();
+        kept.keySet().removeAll(keys);
+        return runtime(kept);
+    }
+
+    /** The keys that it sets which nodes below feature level 1 cannot read. */
+    public List<String> newerKeys() {
+        return SCHEMA.settings().entrySet().stream()
+                .filter(
+                        each ->
+                                RetryOptions.SINCE_LEVEL_1.contains(each.getValue())
+                                        && explicitOptions.isSet(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** This rule, overridden by the options that {@code newer} sets. */
     SharingRule with(SharingRule newer) {
         return new SharingRule(name, newer.explicitOptions.over(explicitOptions));
@@ -181,11 +214,9 @@ public final class SharingRule {
         return explicitOptions.over(defaults);
     }
 
-    /** The settings of the groups that it matches. */
-    GroupSettings settings(Values defaults) {
-        return GroupOptions.settings(
-                over(defaults),
-                name + " (share " + share().pattern() + ", filter " + filter().pattern() + ")");
+    /** Its name and patterns, for display. */
+    String label() {
+        return name + " (share " + share().pattern() + ", filter " + filter().pattern() + ")";
     }
 
     // Rules are equal if they set the same options for the same patterns.

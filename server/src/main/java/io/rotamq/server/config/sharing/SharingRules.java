@@ -8,16 +8,22 @@ import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.parser.RawValue;
 import io.rotamq.server.config.parser.Values;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the settings of a group. The first match wins among the runtime rules, newest first, and
- * then the file's rules. Omitted options follow the default, which can also change at runtime.
- * Immutable.
+ * Resolves the settings of a group. Each option comes from the newest matching runtime rule that
+ * sets it, else from the first matching rule of the file, else from the default, which can also
+ * change at runtime. So a runtime rule changes only what it names. Immutable.
  */
 public final class SharingRules {
     /** Runtime rules are limited because each new group scans them. */
@@ -28,12 +34,18 @@ public final class SharingRules {
     private final List<SharingRule> runtime;
     private final @Nullable SharingRule runtimeDefault;
 
-    private final GroupSettings defaults;
-    private final boolean enabled;
-    private final List<Resolved> resolved;
+    private final Values defaultValues;
+    private final Resolved defaults;
 
-    /** A rule merged with the default, computed once because every new group needs it. */
-    private record Resolved(Glob share, Glob filter, GroupSettings settings, boolean enabled) {}
+    /** Each rule by itself over the default, computed once because every new group needs it. */
+    private final IdentityHashMap<SharingRule, Resolved> resolved = new IdentityHashMap<>();
+
+    private record Resolved(GroupSettings settings, boolean enabled) {
+        static Resolved of(Values values, String label) {
+            return new Resolved(
+                    GroupOptions.settings(values, label), values.get(GroupOptions.ENABLED));
+        }
+    }
 
     private SharingRules(
             Values configured,
@@ -44,76 +56,85 @@ public final class SharingRules {
         this.file = List.copyOf(file);
         this.runtime = List.copyOf(runtime);
         this.runtimeDefault = runtimeDefault;
-        Values values = runtimeDefault == null ? configured : runtimeDefault.over(configured);
-        this.enabled = values.get(GroupOptions.ENABLED);
+        this.defaultValues = runtimeDefault == null ? configured : runtimeDefault.over(configured);
         this.defaults =
-                GroupOptions.settings(
-                        values,
+                Resolved.of(
+                        defaultValues,
                         runtimeDefault == null ? "default" : "default, changed while running");
-        this.resolved =
-                Stream.concat(runtime.stream(), file.stream())
-                        .map(
-                                rule ->
-                                        new Resolved(
-                                                rule.share(),
-                                                rule.filter(),
-                                                rule.settings(values),
-                                                rule.over(values).get(GroupOptions.ENABLED)))
-                        .toList();
+        Stream.concat(this.runtime.stream(), this.file.stream())
+                .forEach(
+                        rule ->
+                                resolved.put(
+                                        rule, Resolved.of(rule.over(defaultValues), rule.label())));
     }
 
     static SharingRules of(Values values, List<RawValue.Entry> entries)
             throws ConfigurationException {
+        RetryOptions.check(values);
         List<SharingRule> rules = new ArrayList<>();
         for (RawValue.Entry entry : entries) {
-            rules.add(SharingRule.of(entry));
+            SharingRule rule = SharingRule.of(entry);
+            RetryOptions.check(rule.over(values));
+            rules.add(rule);
         }
         return new SharingRules(values, rules, List.of(), null);
     }
 
     /** The settings of a group. */
     public GroupSettings settingsOf(String shareName, String topicFilter) {
-        for (Resolved rule : resolved) {
-            if (rule.share().matches(shareName) && rule.filter().matches(topicFilter)) {
-                return rule.settings();
-            }
+        return resolve(shareName, topicFilter).settings();
+    }
+
+    private Resolved resolve(String shareName, String topicFilter) {
+        List<SharingRule> layers = layers(shareName, topicFilter);
+        if (layers.size() > 1) {
+            return Resolved.of(values(layers), layers.getFirst().label());
         }
-        return defaults;
+        return layers.isEmpty()
+                ? defaults
+                : Objects.requireNonNull(resolved.get(layers.getFirst()));
+    }
+
+    private Values values(List<SharingRule> layers) {
+        Values values = defaultValues;
+        for (SharingRule rule : layers.reversed()) {
+            values = rule.over(values);
+        }
+        return values;
+    }
+
+    /** The rules that apply to a group, strongest first. */
+    public List<SharingRule> layers(String shareName, String topicFilter) {
+        Predicate<SharingRule> applies = rule -> rule.appliesTo(shareName, topicFilter);
+        return Stream.concat(
+                        runtime.stream().filter(applies), file.stream().filter(applies).limit(1))
+                .toList();
     }
 
     /** Whether clients may join a group that no rule matches. */
     public boolean enabledByDefault() {
-        return enabled;
+        return defaults.enabled();
     }
 
     public SharingPermission permission() {
         return new SharingPermission(
-                enabled || resolved.stream().anyMatch(Resolved::enabled), this::enabled);
+                defaults.enabled() || resolved.values().stream().anyMatch(Resolved::enabled),
+                this::enabled);
     }
 
     /** Whether clients may join a group. */
     public boolean enabled(String shareName, String topicFilter) {
-        for (Resolved rule : resolved) {
-            if (rule.share().matches(shareName) && rule.filter().matches(topicFilter)) {
-                return rule.enabled();
-            }
-        }
-        return enabled;
+        return resolve(shareName, topicFilter).enabled();
     }
 
-    /** The rule that applies to a group; empty if the default does. */
+    /** The strongest rule that applies to a group; empty if the default does. */
     public Optional<SharingRule> matching(String shareName, String topicFilter) {
-        return Stream.concat(runtime.stream(), file.stream())
-                .filter(
-                        rule ->
-                                rule.share().matches(shareName)
-                                        && rule.filter().matches(topicFilter))
-                .findFirst();
+        return layers(shareName, topicFilter).stream().findFirst();
     }
 
     /** The settings of a group that no rule matches. */
     public GroupSettings defaults() {
-        return defaults;
+        return defaults.settings();
     }
 
     /** The rules of the file, in its order. */
@@ -155,6 +176,60 @@ public final class SharingRules {
         rules.remove(earlier);
         rules.addFirst(stated);
         return new SharingRules(configured, file, rules, runtimeDefault);
+    }
+
+    /**
+     * Refuses a runtime rule that would leave its groups with options that contradict each other.
+     */
+    public void check(SharingRule rule, boolean merged) throws ConfigurationException {
+        SharingRules next = with(rule, merged);
+        RetryOptions.check(
+                next.values(
+                        rule.isDefault()
+                                ? List.of()
+                                : next.layers(rule.share().pattern(), rule.filter().pattern())));
+    }
+
+    /**
+     * The narrower rules to set again after merging {@code change}, oldest first, without what it
+     * overrides. A changed rule becomes the newest, so its other options would override theirs.
+     */
+    public List<SharingRule> overtakenBy(SharingRule change) throws ConfigurationException {
+        SharingRule earlier = change.isDefault() ? null : find(change.share(), change.filter());
+        if (earlier == null) {
+            return List.of();
+        }
+        Set<String> exposed = new HashSet<>(earlier.optionKeys());
+        exposed.removeAll(change.optionKeys());
+        List<SharingRule> again = new ArrayList<>();
+        for (SharingRule newer : runtime.subList(0, runtime.indexOf(earlier)).reversed()) {
+            if (change.covers(newer) && !Collections.disjoint(exposed, newer.optionKeys())) {
+                SharingRule kept = newer.without(change.optionKeys());
+                again.add(kept);
+                exposed.addAll(kept.optionKeys());
+            }
+        }
+        return again;
+    }
+
+    /**
+     * The change, with the values in force of those options of its rule that a wider, newer rule
+     * overrides. Merging it then brings no older value back.
+     */
+    public SharingRule keepingValuesInForce(SharingRule change) throws ConfigurationException {
+        SharingRule earlier = change.isDefault() ? null : find(change.share(), change.filter());
+        if (earlier == null) {
+            return change;
+        }
+        Map<String, String> texts = change.texts();
+        for (SharingRule newer : runtime.subList(0, runtime.indexOf(earlier))) {
+            if (newer.covers(change)) {
+                Map<String, String> inForce = newer.texts();
+                inForce.keySet().retainAll(earlier.optionKeys());
+                inForce.forEach(texts::putIfAbsent);
+            }
+        }
+        return SharingRule.runtime(texts);
     }
 
     /**
@@ -209,13 +284,13 @@ public final class SharingRules {
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof SharingRules that
-                && enabled == that.enabled
                 && defaults.equals(that.defaults)
-                && resolved.equals(that.resolved);
+                && runtime.equals(that.runtime)
+                && file.equals(that.file);
     }
 
     @Override
     public int hashCode() {
-        return 31 * defaults.hashCode() + resolved.hashCode();
+        return Objects.hash(defaults, runtime, file);
     }
 }

@@ -164,7 +164,7 @@ class RuntimeRulesTest {
         rules = rules.withRuntimeRules(agreed);
 
         assertThat(strategy("mine", "t")).isEqualTo(StrategyName.LOCAL);
-        assertThat(strategy("s7", "t")).as("the latest first").isEqualTo(StrategyName.LOCAL);
+        assertThat(strategy("s7", "t")).isEqualTo(StrategyName.FAILOVER);
         assertThat(rules.settingsOf("s7", "t").maximumMembers()).isEqualTo(3);
         assertThat(rules.runtime()).hasSize(1_002);
         assertThat(rules.runtime().getFirst().share()).isEqualTo(new Glob("s*"));

@@ -194,7 +194,8 @@ class SharingRulesTest {
                         + " offline-members, max-members, backlog.max-messages,"
                         + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
                         + " backlog.high-water, backlog.slow-limit,"
-                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic, enabled";
+                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic,"
+                        + " on-reject, retry-delay, max-inflight, paused, enabled";
 
         assertThat(error("sharing.rules: a\n"))
                 .isEqualTo(file() + ":1: sharing.rules: is not a list" + allowed);
