@@ -119,6 +119,29 @@ declare namespace Api {
     "in-flight": number;
     window: number;
   }
+  interface ClientDetails extends Client<Subscription[]> {
+    login?: string | null;
+    listener?: string | null;
+    certificate?: string | null;
+    "connected-at"?: string | null;
+    "disconnected-at"?: string | null;
+    "disconnect-reason"?: string | null;
+    "disconnect-detail"?: string | null;
+    "queued-bytes"?: number;
+    traffic?: Counts | null;
+    drops?: Counts | null;
+    refusals?: Refusal[];
+  }
+  interface Refusal {
+    time: string;
+    operation: string;
+    "client-id": string;
+    username: string | null;
+    address: string | null;
+    reason: string;
+    detail: string;
+    count: number;
+  }
   interface Subscription {
     filter: string;
     qos: number;

@@ -2,6 +2,7 @@
 import "./suites/first-visit.js";
 import "./suites/workers.js";
 import "./suites/operations.js";
+import "./suites/clients.js";
 import "./suites/streams.js";
 import "./suites/markup.js";
 import "./suites/live-updates.js";

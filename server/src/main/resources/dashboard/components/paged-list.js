@@ -33,6 +33,10 @@ export class PagedList {
     this.element = h("section.card", { "aria-label": title }, toolbar, this.#body, this.#footer);
   }
 
+  get search() {
+    return this.#filters().search;
+  }
+
   get query() {
     return { ...this.#filters(), limit: PAGE_SIZE, cursor: this.#cursors.at(-1) };
   }

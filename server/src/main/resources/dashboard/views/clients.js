@@ -1,15 +1,39 @@
 /** @import { Page } from "../lib/page.js" */
 import { actionButton, change } from "../components/dialogs.js";
+import { dropsTable } from "../components/drops.js";
 import { select } from "../components/forms.js";
 import { PagedList } from "../components/paged-list.js";
+import { refusalsTable } from "../components/refusals.js";
 import { table } from "../components/table.js";
-import { badge, card, empty, heading, link, linkButton, name, stat } from "../components/widgets.js";
+import {
+  badge,
+  card,
+  empty,
+  heading,
+  link,
+  linkButton,
+  name,
+  notice,
+  properties,
+  stat,
+} from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { NONE, duration, number } from "../lib/format.js";
+import { NONE, bytes, dateTime, duration, number } from "../lib/format.js";
+import { sum } from "../lib/rates.js";
 import { parseGroup } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
 
 const NEVER_EXPIRES = 0xffff_ffff;
+
+/** @type {Record<string, string>} */
+const LOGINS = {
+  anonymous: "Anonymous",
+  unverified: "A user name that nothing checked",
+  password: "Password",
+  token: "Token",
+  certificate: "Client certificate",
+  http: "HTTP hook",
+};
 
 /** @param {Page} page */
 export function clientsView(page) {
@@ -18,11 +42,19 @@ export function clientsView(page) {
     "Clients",
     select("state", { "": "Any state", connected: "Connected", offline: "Offline" }),
   );
+  const refusals = h("div");
   page.poll(3000, async (get) => {
     const none = empty("No clients yet", "Connect any MQTT 3.1.1 or 5 client:", "mosquitto_sub -i demo -t 'demo/#'");
     list.show(await get("/clients", list.query), clientsTable, none);
+    /** @type {{ items: Api.Refusal[] }} */
+    const { items } = await get("/refusals", { search: list.search, limit: 20 });
+    patch(refusals, refusalsTable(items));
   });
-  return [heading("Clients", "Connected clients and offline sessions."), list.element];
+  return [
+    heading("Clients", "Connected clients and offline sessions. Search by client id or user."),
+    list.element,
+    card("Recent refusals", refusals),
+  ];
 }
 
 /** @param {Api.Client<number>[]} clients */
@@ -49,9 +81,9 @@ export function clientView(page) {
   const { id = "" } = page.params;
   const content = h("div.stack", heading(id, link("All clients", "clients")));
   page.poll(2000, async (get) => {
-    /** @type {Api.Client<Api.Subscription[]>} */
+    /** @type {Api.ClientDetails} */
     const client = await get("/client", { id });
-    const expiry = client["session-expiry"];
+
     patch(
       content,
       heading(
@@ -67,25 +99,58 @@ export function clientView(page) {
         client.connected && disconnectButton(id),
         deleteButton(id),
       ),
-      h(
-        "div.stats",
-        stat(
-          "In flight",
-          client["in-flight"],
-          client.connected ? `window of ${number(client.window)}` : "unacknowledged",
-        ),
-        stat("Queued", client.queued, "messages"),
-        stat(
-          "Protocol",
-          client.protocol ? `MQTT ${client.protocol}` : NONE,
-          client["remote-address"] ?? "not connected",
-        ),
-        stat("Session expiry", expiry >= NEVER_EXPIRES ? "Never" : duration(expiry), "after a disconnect"),
-      ),
+      subscribeRefused(client),
+      h("div.stats", clientStats(client)),
       card("Subscriptions", subscriptionsTable(client.subscriptions)),
+      h(
+        "div.columns",
+        card("Connection", h("div.padded", connection(client))),
+        card("Drops by reason", dropsTable(client.drops ?? {})),
+      ),
+      card("Recent refusals", refusalsTable(client.refusals ?? [])),
     );
   });
   return content;
+}
+
+/**
+ * Explains a client that waits for messages in vain.
+ * @param {Api.ClientDetails} client
+ */
+function subscribeRefused({ refusals = [], subscriptions }) {
+  const refusal = refusals.find((each) => each.operation === "subscribe");
+  return refusal && !subscriptions.length && notice("warn", `Its SUBSCRIBE was refused: ${refusal.detail}`);
+}
+
+/** @param {Api.ClientDetails} client */
+function clientStats(client) {
+  const { traffic } = client;
+  const dropped = sum(Object.values(client.drops ?? {}));
+  return [
+    stat("Published", traffic?.["messages-received"] ?? null, bytes(traffic?.["bytes-received"] ?? null)),
+    stat("Delivered", traffic?.["messages-sent"] ?? null, bytes(traffic?.["bytes-sent"] ?? null)),
+    stat("In flight", client["in-flight"], client.connected ? `window of ${number(client.window)}` : "unacknowledged"),
+    stat("Queued", client.queued, `${bytes(client["queued-bytes"] ?? null)} in memory`),
+    stat("Dropped", dropped, "messages", dropped ? "bad" : "neutral"),
+  ];
+}
+
+/** @param {Api.ClientDetails} client */
+function connection(client) {
+  const { login, "session-expiry": expiry, "disconnect-reason": reason } = client;
+  return properties([
+    ["User", name(client.username ?? NONE)],
+    ["Login", login ? [LOGINS[login] ?? login, h("small", client.certificate)] : NONE],
+    [
+      "Protocol",
+      client.protocol ? [`MQTT ${client.protocol}`, client.listener && `, listener ${client.listener}`] : NONE,
+    ],
+    ["Address", client["remote-address"] ?? NONE],
+    ["Connected", dateTime(client["connected-at"])],
+    ["Last disconnect", dateTime(client["disconnected-at"])],
+    ["Disconnect reason", reason ? [h("code", reason), h("small", client["disconnect-detail"])] : NONE],
+    ["Session expiry", expiry >= NEVER_EXPIRES ? "Never" : `${duration(expiry)} after a disconnect`],
+  ]);
 }
 
 /** @param {Api.Subscription[]} subscriptions */
