@@ -50,7 +50,7 @@ paths:
               schema: {$ref: "#/components/schemas/Stream"}
     patch:
       operationId: updateStream
-      summary: Change a stream's topics or retention
+      summary: Change the named options of a stream; its name, partitions and key are fixed
       requestBody:
         required: true
         content:
@@ -94,6 +94,28 @@ paths:
                 properties:
                   from: {type: string, description: The position that was used; a time is in UTC.}
                   messages: {type: array, items: {$ref: "#/components/schemas/StreamMessage"}}
+  /api/v1/streams/{stream}/search:
+    get:
+      operationId: searchStream
+      summary: Find stored messages in all partitions, oldest first
+      description: >-
+        A request ends at `limit` matches, at `max-scanned` messages or after about two seconds. Repeat it with the same
+        parameters and `cursor` until `next-cursor` is null.
+      parameters:
+        - {name: key, in: query, description: The routing key; only its partition is scanned, schema: {type: string}}
+        - {name: topic, in: query, description: A topic filter, schema: {type: string}}
+        - {name: publisher, in: query, description: A client identifier, schema: {type: string}}
+        - {name: from, in: query, description: "An age such as 1h, or a time (UTC if it has no zone)", schema: {type: string}}
+        - {name: to, in: query, description: The same; exclusive, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: max-scanned, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 100000}}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/StreamSearch"}
   /api/v1/streams/{stream}/subscriptions:
     get:
       operationId: listSubscriptions
@@ -142,7 +164,7 @@ paths:
               schema: {$ref: "#/components/schemas/DurableSubscription"}
     patch:
       operationId: updateSubscription
-      summary: Change a durable subscription
+      summary: Change the named options of a durable subscription
       parameters:
         - {name: filter, in: query, schema: {type: string}}
       requestBody:
@@ -242,6 +264,54 @@ paths:
                   sent: {type: integer}
                   examined: {type: integer}
                   remaining: {type: integer}
+  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters:
+    get:
+      operationId: listSubscriptionDeadLetters
+      summary: List the dead letters that await a decision
+      parameters:
+        - {name: filter, in: query, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeadLetterPage"}
+  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/redrive:
+    post:
+      operationId: redriveSubscriptionDeadLetters
+      summary: Deliver some or all dead letters again
+      parameters:
+        - {name: filter, in: query, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/DeadLetterSelection"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeadLettersDecided"}
+  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/discard:
+    post:
+      operationId: discardSubscriptionDeadLetters
+      summary: Give up some or all dead letters
+      parameters:
+        - {name: filter, in: query, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/DeadLetterSelection"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:
   schemas:
     Retention:
@@ -268,6 +338,7 @@ components:
         messages: {type: integer}
         bytes: {type: integer}
         offsets: {type: array, items: {$ref: "#/components/schemas/PartitionOffsets"}}
+        declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         unavailable-partitions:
           description: Partitions without a reachable leader, which no other field covers.
           type: array
@@ -297,6 +368,10 @@ components:
         key: {type: string}
         publisher: {type: string}
         qos: {type: integer}
+        payload-format: {type: string, enum: [text, bytes]}
+        content-type: {type: string}
+        response-topic: {type: string}
+        correlation-data-base64: {type: string}
         user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
         payload: {type: string}
         payload-base64: {type: string}
@@ -322,6 +397,8 @@ components:
         in-flight: {type: integer}
         oldest-unacknowledged-seconds: {type: number}
         blocked-keys: {type: integer}
+        dead-letters: {type: integer, description: Those that await a decision.}
+        declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         counts: {$ref: "#/components/schemas/Counts"}
         to: {type: string, description: Only in the answer to a seek. The position that was used; a time is in UTC.}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
@@ -344,3 +421,83 @@ components:
         offset: {type: integer}
         queued: {type: integer}
         reason: {type: string}
+    StreamSearch:
+      type: object
+      required: [from, to, messages, scanned, remaining, next-cursor]
+      properties:
+        from: {type: string, description: A time is in UTC.}
+        to: {type: string}
+        messages: {type: array, items: {$ref: "#/components/schemas/StreamMessage"}}
+        scanned: {type: integer, description: Messages that this request looked at.}
+        remaining: {type: integer, description: Messages that are still to be scanned.}
+        next-cursor: {type: [string, "null"]}
+    DeadLetter:
+      type: object
+      required: [id, time, reason, detail, attempts, consumer, topic, publisher, user-properties]
+      properties:
+        id: {type: string}
+        time: {type: string, description: When it was given up.}
+        reason: {type: string, description: "disconnected, ack_timeout or rejected"}
+        detail: {type: string, description: What the worker said; often empty.}
+        attempts: {type: integer}
+        consumer: {type: string, description: The client of the last attempt.}
+        topic: {type: string, description: "Of the original, as are the publisher, properties and payload."}
+        publisher: {type: string}
+        key: {type: string, description: Only if the group was durable.}
+        origin:
+          description: Where the original is stored. Only if the group was durable.
+          type: object
+          required: [stream, partition, offset]
+          properties:
+            stream: {type: string}
+            partition: {type: integer}
+            offset: {type: integer}
+        payload-format: {type: string, enum: [text, bytes]}
+        content-type: {type: string}
+        response-topic: {type: string}
+        correlation-data-base64: {type: string}
+        user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
+        payload: {type: string}
+        payload-base64: {type: string}
+    DeadLetterPage:
+      type: object
+      required: [items, total, next-cursor]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}
+        total: {type: integer}
+        next-cursor: {type: [string, "null"]}
+        stream: {type: [string, "null"], description: Where new dead letters are kept.}
+    DeadLetterSelection:
+      description: Either ids, or all with an optional limit.
+      type: object
+      properties:
+        ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
+        all: {type: boolean}
+        limit: {type: integer, minimum: 1, maximum: 10000, default: 10000}
+    DeadLettersDecided:
+      type: object
+      required: [remaining, unknown]
+      properties:
+        redriven: {type: integer}
+        discarded: {type: integer}
+        remaining: {type: integer, description: The group's dead letters that still await a decision.}
+        unknown: {type: array, items: {type: string}, description: The given ids that awaited no decision.}
+    MakeDurable:
+      description: Options in place of the plain group's. Partitions, key and retention are for a new stream.
+      allOf: [{$ref: "#/components/schemas/DurableSubscriptionOptions"}]
+      type: object
+      properties:
+        stream: {type: string}
+        partitions: {type: integer}
+        key: {type: string}
+        retention: {$ref: "#/components/schemas/Retention"}
+        dry-run: {type: boolean}
+    MadeDurable:
+      type: object
+      required: [stream, subscription, stream-created, dry-run, warnings]
+      properties:
+        stream: {$ref: "#/components/schemas/StreamOptions"}
+        subscription: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
+        stream-created: {type: boolean}
+        dry-run: {type: boolean}
+        warnings: {type: array, items: {type: string}}

@@ -10,6 +10,8 @@ import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
 
@@ -38,6 +40,26 @@ public final class DeadLetterPublisher implements DeadLetterSink {
                                     afterRemoteAcks(
                                             accepted,
                                             () -> done.accept(outcome(letter, topic, accepted))));
+        }
+    }
+
+    @Override
+    public void redrive(
+            SubscriptionFilter group, Publish original, String from, Consumer<Outcome> done) {
+        switch (pipeline.publishTo(group, original, new Publisher(from))) {
+            case null -> done.accept(Outcome.UNMATCHED);
+            case Refused _ -> done.accept(Outcome.REFUSED);
+            case Accepted accepted ->
+                    afterCommit(
+                            accepted,
+                            () ->
+                                    afterRemoteAcks(
+                                            accepted,
+                                            () ->
+                                                    done.accept(
+                                                            accepted.hasFailed()
+                                                                    ? Outcome.REFUSED
+                                                                    : Outcome.PUBLISHED)));
         }
     }
 

@@ -8,11 +8,13 @@ import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +62,44 @@ public final class PublishPipeline {
         return publish(matches.match(publish.topic()).without(group), publish, publisher, false);
     }
 
+    /**
+     * The same for a redriven dead letter, which only this group gets; null if it has no member.
+     */
+    @Nullable PublishResult publishTo(
+            SubscriptionFilter filter, Publish publish, Publisher publisher) {
+        for (Group group : matches.all(publish.topic()).groups()) {
+            if (group.toString().equals(filter.toString())) {
+                // Whatever the overflow policy, a redrive must not push other messages out.
+                return group.hasRoomFor(new Message(publish, publisher, 0, 0))
+                        ? publish(
+                                new Routes.Match(0, 0, new Group[] {group}),
+                                null,
+                                publish,
+                                publisher,
+                                false)
+                        : Refused.BACKLOG_FULL;
+            }
+        }
+        return null;
+    }
+
     private PublishResult publish(
             Routes.Match match, Publish publish, Publisher publisher, boolean storesPacketId) {
         Stream stream = streams.match(publish.topic());
+        return publish(
+                stream == null ? match : stream.liveRoutes(match),
+                stream,
+                publish,
+                publisher,
+                storesPacketId);
+    }
+
+    private PublishResult publish(
+            Routes.Match match,
+            @Nullable Stream stream,
+            Publish publish,
+            Publisher publisher,
+            boolean storesPacketId) {
 
         Message message = sequence.next(publish, publisher, loop.now());
         long storedCopies = fanOut.storedCopies(match, message);

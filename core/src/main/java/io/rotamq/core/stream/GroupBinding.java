@@ -23,8 +23,14 @@ import org.jspecify.annotations.Nullable;
  * the stream's shard, but for the calls of {@link GroupSource}.
  */
 public final class GroupBinding implements GroupSource, ConsumerGroup {
-    /** How long a hung worker's deliveries from before the binding can hold the subscription up. */
+    /**
+     * How long deliveries from before the binding can hold the subscription up while no member
+     * completes one.
+     */
     private static final long MAX_DRAIN_MILLIS = 30_000;
+
+    /** Lets a message that was forwarded to another node arrive there, or be refused and return. */
+    private static final long FORWARD_MILLIS = 300;
 
     private final StreamHost host;
     private final SubscriptionFilter filter;
@@ -41,6 +47,11 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
 
     private boolean asking;
     private long drainDeadline = Long.MAX_VALUE;
+    private long acknowledged;
+    private boolean forwards;
+
+    /** Until when the backlog counts as not empty; 0 for no longer, -1 if it has yet to begin. */
+    private long queuedUntil;
 
     /** Not yet bound to its group. */
     public GroupBinding(StreamHost host, SubscriptionFilter filter, EventLoop loop) {
@@ -116,9 +127,21 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         return draining;
     }
 
-    /** Whether the group has messages on this node that no member has taken. */
+    /** Before its first use: the group has been live in a cluster until now. */
+    public void expectForwarded() {
+        forwards = true;
+        queuedUntil = -1;
+    }
+
+    /** Whether the group may have messages from this node that no member has taken. */
     public boolean hasQueued() {
-        return group != null && group.pending() > 0;
+        boolean pending = group != null && group.pending() > 0;
+        if (forwards && (pending || queuedUntil < 0)) {
+            queuedUntil = loop.now() + FORWARD_MILLIS;
+        } else if (queuedUntil > 0 && loop.now() >= queuedUntil) {
+            queuedUntil = 0;
+        }
+        return pending || queuedUntil > 0;
     }
 
     /** Members may yet get messages from the group's backlog, here or on another node. */
@@ -129,7 +152,11 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
 
     private void askMembers() {
         asking = true;
-        drainDeadline = Math.min(drainDeadline, loop.now() + MAX_DRAIN_MILLIS);
+        long completed = group == null ? 0 : group.totals().acknowledged();
+        if (completed != acknowledged || drainDeadline == Long.MAX_VALUE) {
+            acknowledged = completed;
+            drainDeadline = loop.now() + MAX_DRAIN_MILLIS;
+        }
         Callback.<Member, Boolean>all(
                 List.copyOf(connected.keySet()),
                 (member, answer) -> {

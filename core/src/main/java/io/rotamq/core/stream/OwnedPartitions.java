@@ -5,6 +5,9 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.deadletter.DeadLetterQueue;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
@@ -44,6 +47,8 @@ public final class OwnedPartitions {
     private final EventLoop loop;
     private final LogSubject subject;
     private final OperationQueue operations;
+    private final OperationQueue deadLetterOperations;
+    private final Map<Partition, DeadLetterQueue> deadLetters = new HashMap<>();
     private final Map<Integer, Partition> partitions = new TreeMap<>();
     private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
@@ -59,6 +64,7 @@ public final class OwnedPartitions {
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
+        this.deadLetterOperations = new OperationQueue(loop);
     }
 
     /** Creates a partition that is neither open nor attached. */
@@ -83,6 +89,7 @@ public final class OwnedPartitions {
     /** Closes a partition without saving its cursors. */
     public void detach(Partition partition) {
         partition.close();
+        deadLetters.remove(partition);
         if (partitions.remove(partition.index(), partition)) {
             retention.remove(partition);
             subscriptions.values().forEach(each -> each.detach(partition));
@@ -113,12 +120,16 @@ public final class OwnedPartitions {
         for (int index : indexes) {
             Partition partition = partitions.get(index);
             if (partition == null) {
-                throw StreamException.unavailable(
-                        "the leader of partition " + index + " has changed; try again");
+                throw leaderChanged(index);
             }
             found.add(partition);
         }
         return found;
+    }
+
+    private static StreamException leaderChanged(int partition) {
+        return StreamException.unavailable(
+                "the leader of partition " + partition + " has changed; try again");
     }
 
     /** Opens the partitions added so far, and starts the timers. */
@@ -141,10 +152,12 @@ public final class OwnedPartitions {
      * falls in between.
      *
      * @param isNew false if it was found in the store
+     * @param cutover null unless the subscription takes over a plain group
      */
     public void subscribe(
             SubscriptionDefinition added,
             boolean isNew,
+            @Nullable Cutover cutover,
             Supplier<ConsumerGroup> group,
             Callback<List<Long>> then) {
         Map<Partition, Long> ends = new HashMap<>();
@@ -160,14 +173,19 @@ public final class OwnedPartitions {
                         home.host().deadLetters(loop.index()));
         // Known at once, so that retention waits for it.
         loop.execute(() -> subscriptions.put(added.id(), subscription));
-        operations.submit(
+        Consumer<Callback<List<Long>>> open =
                 opened ->
                         Callback.all(
                                 partitions(),
                                 (each, done) ->
                                         subscription.open(each, start(added, ends.get(each)), done),
-                                opened),
-                then);
+                                opened);
+        if (cutover == null) {
+            operations.submit(open, then);
+        } else {
+            cutover.atExactCut(() -> ends.replaceAll((each, _) -> each.end()));
+            operations.submit(opened -> cutover.afterCut(() -> open.accept(opened)), then);
+        }
     }
 
     /** Where the end at the declaration is unknown, the identifier gives the time of it. */
@@ -205,18 +223,63 @@ public final class OwnedPartitions {
         operations.submit(moved -> running(subscription).seek(chosen, position, moved), then);
     }
 
-    /** Sends a subscription's dead letters from these partitions back to their stream. */
+    public void deadLetters(
+            Partition partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
+        deadLetterOperations.submit(
+                done -> {
+                    if (partition.isClosed()) {
+                        done.failed(leaderChanged(partition.index()));
+                    } else {
+                        deadLetters
+                                .computeIfAbsent(
+                                        partition,
+                                        _ ->
+                                                new DeadLetterQueue(
+                                                        definition.name(),
+                                                        partition,
+                                                        loop,
+                                                        new Redrive(home.streams(), loop.index())))
+                                .handle(request, done);
+                    }
+                },
+                then);
+    }
+
+    void countDeadLetters(Callback<List<DeadLetterReply>> then) {
+        loop.execute(
+                () ->
+                        Callback.all(
+                                partitions(),
+                                (each, done) -> deadLetters(each, DeadLetterRequest.COUNT, done),
+                                then));
+    }
+
+    /** Redrives a subscription's dead letters in these partitions, which share the limit. */
     public void redrive(
-            Stream origin,
             SubscriptionDefinition subscription,
             List<Partition> chosen,
             int limit,
             Callback<Redrive.Result> then) {
-        operations.submit(
-                done ->
-                        new Redrive(origin, subscription, loop.index(), chosen, limit, done)
-                                .nextPartition(),
-                then);
+        if (chosen.isEmpty()) {
+            then.done(Redrive.Result.NONE);
+            return;
+        }
+        String group = subscription.group().toString();
+        deadLetters(
+                chosen.getFirst(),
+                new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, group, List.of(), 0, limit),
+                then.after(
+                        reply ->
+                                redrive(
+                                        subscription,
+                                        chosen.subList(1, chosen.size()),
+                                        limit - reply.decided().size(),
+                                        then.after(
+                                                rest ->
+                                                        then.done(
+                                                                rest.plus(
+                                                                        Redrive.Result.of(
+                                                                                reply, group)))))));
     }
 
     public void read(

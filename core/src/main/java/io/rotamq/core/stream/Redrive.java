@@ -1,155 +1,119 @@
 package io.rotamq.core.stream;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.rotamq.core.port.Log;
-import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.stream.deadletter.DeadLetterQueue;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
-import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.topic.TopicName;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Sends the dead letters of a subscription back: appends each to the stream that it came from, for
- * that subscription alone. A cursor in the dead-letter stream remembers which were sent. Runs on
- * that stream's shard.
+ * Sends dead letters back to the group that gave them up, and to no other: through its stream if
+ * the group is durable now, otherwise through its backlog. Runs on the dead-letter stream's shard.
  */
-public final class Redrive {
-    private static final int PAGE = 512;
-
-    private final Stream origin;
-    private final SubscriptionDefinition subscription;
+public final class Redrive implements DeadLetterQueue.Groups {
+    private final Streams streams;
     private final int shard;
-    private final Iterator<Partition> partitions;
-    private final Callback<Result> then;
-    private final int limit;
-    private int examined;
-    private long sent;
-    private long remaining;
 
     /**
      * What one run did.
      *
-     * @param examined messages of the dead-letter stream, which other subscriptions may share
+     * @param examined the subscription's dead letters that it looked at
      * @param remaining those left for another run
      */
-    public record Result(long sent, long examined, long remaining) {}
+    public record Result(long sent, long examined, long remaining) {
+        public static final Result NONE = new Result(0, 0, 0);
 
-    Redrive(
-            Stream origin,
-            SubscriptionDefinition subscription,
-            int shard,
-            List<Partition> partitions,
-            int limit,
-            Callback<Result> then) {
-        this.origin = origin;
-        this.subscription = subscription;
+        /** Adds the run in another partition. */
+        public Result plus(Result other) {
+            return new Result(
+                    sent + other.sent, examined + other.examined, remaining + other.remaining);
+        }
+
+        static Result of(DeadLetterReply reply, String group) {
+            return new Result(
+                    reply.decided().size(),
+                    reply.decided().size(),
+                    reply.count(group) + reply.unscanned());
+        }
+    }
+
+    Redrive(Streams streams, int shard) {
+        this.streams = streams;
         this.shard = shard;
-        this.partitions = partitions.iterator();
-        this.limit = limit;
-        this.then = then;
     }
 
-    void nextPartition() {
-        if (!partitions.hasNext()) {
-            then.done(new Result(sent, examined, remaining));
-            return;
-        }
-        Partition partition = partitions.next();
-        // Letters that fail again during the run are behind this end.
-        long end = partition.end();
-        partition
-                .log()
-                .cursor(
-                        cursorName(),
-                        then.after(
-                                saved ->
-                                        page(
-                                                partition,
-                                                saved.map(Log.Cursor::position).orElse(0L),
-                                                end)));
+    /** The cursor in the dead-letter stream in which earlier releases recorded their redrives. */
+    public static String cursorName(SubscriptionDefinition subscription) {
+        return "redrive-" + subscription.id();
     }
 
-    private void page(Partition partition, long from, long end) {
-        long left = Math.max(0, end - Math.max(from, partition.start()));
-        if (left == 0 || examined >= limit) {
-            remaining += left;
-            nextPartition();
-            return;
+    @Override
+    public Map<String, String> earlierCursors() {
+        Catalog catalog = streams.catalog();
+        Map<String, String> names = new LinkedHashMap<>();
+        for (StreamDefinition stream : catalog.streams()) {
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                names.put(each.group().toString(), cursorName(each));
+            }
         }
-        partition.read(
-                from,
-                (int) Math.min(left, Math.min(PAGE, limit - examined)),
-                then.after(
-                        records -> {
-                            long next = records.isEmpty() ? end : records.getLast().offset() + 1;
-                            examined += records.size();
-                            Callback<Long> saved = then.after(_ -> page(partition, next, end));
-                            Callback.all(
-                                    records,
-                                    this::sendBack,
-                                    then.after(
-                                            _ ->
-                                                    partition
-                                                            .log()
-                                                            .saveCursor(
-                                                                    cursorName(),
-                                                                    next,
-                                                                    new byte[0],
-                                                                    saved)));
-                        }));
+        return names;
     }
 
-    private void sendBack(StreamRecord letter, Callback<Boolean> done) {
-        byte[] properties = letter.properties();
-        int added =
-                UserProperties.lastIndexOf(properties, DeadLetters.ORIGINAL_STREAM.getBytes(UTF_8));
-        Map<String, String> said = new HashMap<>();
-        UserProperties.decode(properties).forEach(each -> said.put(each.name(), each.value()));
-        TopicName topic = TopicName.parse(said.getOrDefault("original-topic", "").getBytes(UTF_8));
-        if (added < 0
-                || topic == null
-                || !letter.publisher().equals(DeadLetter.CLIENT_ID)
-                || !subscription.group().toString().equals(said.get("dead-letter-subscription"))) {
-            done.done(false);
+    @Override
+    public void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then) {
+        SubscriptionFilter group = SubscriptionFilter.parse(letter.group());
+        if (group == null) {
+            then.failed(
+                    StreamException.conflict("dead letter " + id + " names no group; discard it"));
             return;
         }
-        String key = said.getOrDefault(Catalog.ORIGINAL_KEY, "");
-        Publish original =
-                new Publish(
-                        topic,
-                        letter.payload(),
-                        1,
-                        false,
-                        false,
-                        0,
-                        -1,
-                        Arrays.copyOf(properties, added));
-        origin.append(
+        Publish original = letter.redriven(id);
+        StreamDefinition stream = streams.catalog().serving(group).orElse(null);
+        if (stream == null) {
+            streams.host()
+                    .deadLetters(shard)
+                    .redrive(
+                            group,
+                            original,
+                            letter.publisher(),
+                            outcome -> report(group, outcome, then));
+            return;
+        }
+        String key =
+                stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
+                        ? letter.added().getOrDefault(Catalog.ORIGINAL_KEY, "")
+                        : new RoutingKeys(stream.key())
+                                .keyOf(
+                                        new Message(
+                                                original, new Publisher(letter.publisher()), 0, 0));
+        long target = stream.subscription(group).orElseThrow().id();
+        Stream capture = new StreamMatcher(streams).match(original.topic());
+        if (capture == null) {
+            then.failed(StreamException.notFound("stream " + stream.name() + " has been deleted"));
+            return;
+        }
+        capture.append(
                 key,
-                StreamRecord.encode(
-                        original,
-                        said.getOrDefault("original-publisher", ""),
-                        key,
-                        subscription.id()),
+                StreamRecord.encode(original, letter.publisher(), key, target),
                 shard,
                 stored -> {
                     if (stored) {
-                        sent++;
-                        done.done(true);
+                        then.done(true);
                     } else {
-                        done.failed(
+                        then.failed(
                                 StreamException.unavailable(
                                         "the disk is nearly full or has failed, or a partition has"
                                                 + " no leader; the dead letters are kept"));
@@ -157,12 +121,24 @@ public final class Redrive {
                 });
     }
 
-    private String cursorName() {
-        return cursorName(subscription);
-    }
-
-    /** The cursor in the dead-letter stream. */
-    public static String cursorName(SubscriptionDefinition subscription) {
-        return "redrive-" + subscription.id();
+    private static void report(
+            SubscriptionFilter group, DeadLetterSink.Outcome outcome, Callback<Boolean> then) {
+        switch (outcome) {
+            case PUBLISHED -> then.done(true);
+            case UNMATCHED ->
+                    then.failed(
+                            StreamException.conflict(
+                                    group
+                                            + " has no member that could take a message; start a"
+                                            + " worker, or make the group durable. The dead letters"
+                                            + " are kept"));
+            case REFUSED ->
+                    then.failed(
+                            StreamException.unavailable(
+                                    group
+                                            + " has no room for more messages now; try again when"
+                                            + " its backlog has shrunk. The other dead letters are"
+                                            + " kept"));
+        }
     }
 }

@@ -4,6 +4,8 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of a standalone broker: definitions and all partitions are in its own store. Guarded
@@ -61,7 +64,7 @@ final class StandaloneStreams implements StreamBackend {
             running.put(definition.id(), stream);
             definition
                     .subscriptions()
-                    .forEach(each -> steps.add(done -> subscribe(stream, each, false, done)));
+                    .forEach(each -> steps.add(done -> subscribe(stream, each, false, null, done)));
         }
         install(new Catalog(live));
         Callback.all(steps, Step::start, then.after(_ -> then.done(streams.catalog())));
@@ -92,6 +95,7 @@ final class StandaloneStreams implements StreamBackend {
             Running stream = stream(old);
             after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, done)));
         }
+        Map<Long, Cutover> cutovers = beginCutovers(changed, before);
         steps.add(
                 done -> {
                     install(after);
@@ -99,8 +103,13 @@ final class StandaloneStreams implements StreamBackend {
                 });
         for (StreamDefinition next : changed) {
             new CatalogRecord(next, false).put(batch);
-            before.missing(next)
-                    .forEach(each -> steps.add(done -> subscribe(stream(next), each, true, done)));
+            Cutover cutover = cutovers.get(next.id());
+            for (SubscriptionDefinition each : before.missing(next)) {
+                steps.add(
+                        done ->
+                                subscribe(
+                                        stream(next), each, true, Cutover.of(cutover, each), done));
+            }
             steps.add(done -> stream(next).owned().update(next, done));
         }
         for (StreamDefinition old : deleted) {
@@ -108,6 +117,25 @@ final class StandaloneStreams implements StreamBackend {
             steps.add(done -> purge(Objects.requireNonNull(running.remove(old.id())), old, done));
         }
         Callback.all(steps, Step::start, then.after(_ -> then.done(after)));
+        cutovers.forEach(
+                (id, cutover) ->
+                        Objects.requireNonNull(running.get(id))
+                                .loop()
+                                .execute(cutover::startAlone));
+    }
+
+    private Map<Long, Cutover> beginCutovers(List<StreamDefinition> changed, Catalog before) {
+        Map<Long, Cutover> begun = new LinkedHashMap<>();
+        for (StreamDefinition next : changed) {
+            Running stream = stream(next);
+            Cutover cutover =
+                    Cutover.begin(
+                            stream.capture(), host, stream.loop(), before.missing(next), true);
+            if (cutover != null) {
+                begun.put(next.id(), cutover);
+            }
+        }
+        return begun;
     }
 
     /** Does all that can refuse a change, before anything is changed; returns the new streams. */
@@ -139,11 +167,13 @@ final class StandaloneStreams implements StreamBackend {
             Running stream,
             SubscriptionDefinition added,
             boolean isNew,
+            @Nullable Cutover cutover,
             Callback<List<Long>> then) {
         stream.owned()
                 .subscribe(
                         added,
                         isNew,
+                        cutover,
                         () -> GroupBinding.bind(host, added.group(), stream.loop()),
                         then);
     }
@@ -187,7 +217,17 @@ final class StandaloneStreams implements StreamBackend {
             int limit,
             Callback<Redrive.Result> then) {
         OwnedPartitions owned = stream(letters).owned();
-        owned.redrive(stream(origin).capture(), subscription, owned.partitions(), limit, then);
+        owned.redrive(subscription, owned.partitions(), limit, then);
+    }
+
+    @Override
+    public void deadLetters(
+            StreamDefinition stream,
+            int partition,
+            DeadLetterRequest request,
+            Callback<DeadLetterReply> then) {
+        OwnedPartitions owned = stream(stream).owned();
+        owned.deadLetters(owned.partitions().get(partition), request, then);
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class Stream {
     private final List<PartitionWriter> partitions;
     private volatile boolean degraded;
 
-    /** The stream itself, if this is its view while groups become durable. */
+    /** The stream itself, if this is its view during a {@link Cutover}. */
     private final @Nullable Stream base;
 
     /** The groups of a view that get its messages from the stream alone. */

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -40,6 +42,12 @@ public interface StreamBackend {
             int limit,
             Callback<Redrive.Result> then)
             throws StreamException;
+
+    void deadLetters(
+            StreamDefinition stream,
+            int partition,
+            DeadLetterRequest request,
+            Callback<DeadLetterReply> then);
 
     void status(StreamDefinition stream, Callback<StreamStatus> then);
 

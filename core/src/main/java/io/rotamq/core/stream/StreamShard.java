@@ -10,4 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param postedBytes of the records in the shard's mailbox
  */
 public record StreamShard(
-        StreamHost host, EventLoop loop, RecordCache cache, AtomicLong postedBytes) {}
+        Streams streams, EventLoop loop, RecordCache cache, AtomicLong postedBytes) {
+    public StreamHost host() {
+        return streams.host();
+    }
+}

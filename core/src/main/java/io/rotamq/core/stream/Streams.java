@@ -3,6 +3,8 @@ package io.rotamq.core.stream;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.model.Callback;
@@ -86,7 +88,7 @@ public final class Streams {
         for (int i = 0; i < host.shards(); i++) {
             shards.add(
                     new StreamShard(
-                            host,
+                            this,
                             host.loop(i),
                             new RecordCache(cacheBytes / host.shards()),
                             new AtomicLong()));
@@ -170,6 +172,21 @@ public final class Streams {
                         catalog.capturing(topic).orElseThrow(),
                         limit,
                         then);
+    }
+
+    /** Lists, counts or decides the dead letters in one partition, at its leader. */
+    public synchronized void deadLetters(
+            String name, int partition, DeadLetterRequest request, Callback<DeadLetterReply> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        backend().deadLetters(stream, stream.select(partition).getFirst(), request, then);
+    }
+
+    /** The counts of dead letters in this node's partitions of a stream. */
+    public synchronized void localDeadLetters(String name, Callback<List<DeadLetterReply>> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        backend().owned(stream).countDeadLetters(then);
     }
 
     public synchronized void status(String name, Callback<StreamStatus> then)

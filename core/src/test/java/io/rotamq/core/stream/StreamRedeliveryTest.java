@@ -179,7 +179,7 @@ class StreamRedeliveryTest {
         world.publish(3, "k");
         billing.work().seen.clear();
 
-        assertThat(redrive(2).remaining()).isEqualTo(4);
+        assertThat(redrive(2).remaining()).as("of this subscription").isEqualTo(1);
         redrive(100);
         world.crash();
 
@@ -187,7 +187,7 @@ class StreamRedeliveryTest {
         assertThat(billing.payloads()).containsExactly("k:0", "k:1", "k:2");
         assertThat(UserProperties.decode(billing.seen.getFirst().publish().properties()))
                 .extracting(UserProperty::name)
-                .containsExactly("stream", "partition", "offset", "key", "attempt");
+                .containsExactly("redriven", "stream", "partition", "offset", "key", "attempt");
         assertThat(audit.seen).hasSize(3);
     }
 

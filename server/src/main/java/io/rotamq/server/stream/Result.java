@@ -21,9 +21,18 @@ final class Result<T> implements Callback<T> {
     }
 
     static <T> T of(Request<T> request) throws StreamException {
+        return start(request).await();
+    }
+
+    /** Does not wait, so that several can run at once. */
+    static <T> Result<T> start(Request<T> request) {
         Result<T> result = new Result<>();
-        request.start(result);
-        return result.await();
+        try {
+            request.start(result);
+        } catch (StreamException e) {
+            result.failed(e);
+        }
+        return result;
     }
 
     @Override

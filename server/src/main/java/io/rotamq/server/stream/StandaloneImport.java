@@ -12,6 +12,7 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.cluster.ClusterStreams;
+import io.rotamq.core.stream.dispatch.DeadLetterIndex;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -137,7 +138,7 @@ final class StandaloneImport {
 
     /** Any subscription may have redriven dead letters from the stream. */
     private static List<String> cursors(Catalog catalog, StreamDefinition stream) {
-        List<String> names = new ArrayList<>();
+        List<String> names = new ArrayList<>(List.of(DeadLetterIndex.CURSOR));
         stream.subscriptions().forEach(each -> names.add(each.cursorName()));
         catalog.streams().stream()
                 .flatMap(each -> each.subscriptions().stream())

@@ -6,7 +6,10 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiModule;
@@ -15,9 +18,11 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.OptionalPaging;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /api/v1/streams}: streams, their messages and their durable subscriptions. */
 public final class StreamRoutes implements ApiModule {
@@ -28,6 +33,9 @@ public final class StreamRoutes implements ApiModule {
     private static final int LARGEST_BODY = 256 << 10;
     private static final int DEFAULT_READ = 100;
     private static final int MAX_LIMIT = 10_000;
+    private static final int MAX_FOUND = 1_000;
+    private static final int DEFAULT_SCANNED = 100_000;
+    private static final int MAX_SCANNED = 1_000_000;
 
     private final StreamService streams;
     private final List<Route> routes = new ArrayList<>();
@@ -40,29 +48,34 @@ public final class StreamRoutes implements ApiModule {
         this.streams = streams;
 
         on("GET", STREAMS, this::list);
-        on("POST", STREAMS, r -> StreamViews.of(streams.create(body(r))));
-        on("GET", STREAM, r -> StreamViews.of(streams.status(name(r))));
-        on("PATCH", STREAM, r -> StreamViews.of(streams.update(name(r), body(r))));
+        on("POST", STREAMS, r -> view(streams.create(body(r))));
+        on("GET", STREAM, r -> view(streams.status(name(r))));
+        on("PATCH", STREAM, r -> view(streams.update(name(r), body(r))));
         on("DELETE", STREAM, this::delete);
         on("GET", STREAM + "/messages", this::read);
+        on("GET", STREAM + "/search", this::search);
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
-        on("POST", SUBSCRIPTIONS, r -> StreamViews.of(streams.subscribe(name(r), body(r))));
-        on("GET", SUBSCRIPTION, r -> StreamViews.of(streams.status(name(r), group(r))));
+        on("POST", SUBSCRIPTIONS, r -> view(name(r), streams.subscribe(name(r), body(r))));
+        on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
         on(
                 "PATCH",
                 SUBSCRIPTION,
-                r -> StreamViews.of(streams.updateSubscription(name(r), group(r), body(r))));
+                r -> view(name(r), streams.updateSubscription(name(r), group(r), body(r))));
         on("DELETE", SUBSCRIPTION, this::unsubscribe);
         on(
                 "POST",
                 SUBSCRIPTION + "/pause",
-                r -> StreamViews.of(streams.pause(name(r), group(r), true)));
+                r -> view(name(r), streams.pause(name(r), group(r), true)));
         on(
                 "POST",
                 SUBSCRIPTION + "/resume",
-                r -> StreamViews.of(streams.pause(name(r), group(r), false)));
+                r -> view(name(r), streams.pause(name(r), group(r), false)));
         on("POST", SUBSCRIPTION + "/seek", this::seek);
         on("POST", SUBSCRIPTION + "/redrive", this::redrive);
+        DeadLetterRequests letters = new DeadLetterRequests(streams.deadLetters());
+        on("GET", SUBSCRIPTION + "/dead-letters", r -> letters.list(r, group(r)));
+        on("POST", SUBSCRIPTION + "/dead-letters/redrive", r -> letters.redrive(r, group(r)));
+        on("POST", SUBSCRIPTION + "/dead-letters/discard", r -> letters.discard(r, group(r)));
     }
 
     @Override
@@ -103,23 +116,52 @@ public final class StreamRoutes implements ApiModule {
         };
     }
 
+    private Map<String, Object> view(StreamStatus stream) {
+        return view(stream, streams.deadLetters().counts());
+    }
+
+    private Map<String, Object> view(StreamStatus stream, DeadLetterService.Counts letters) {
+        String name = stream.definition().name();
+        Map<String, Object> view = StreamViews.of(stream);
+        view.put("declared-in-file", streams.isInFile(name));
+        view.put(
+                "subscriptions",
+                stream.subscriptions().stream().map(each -> view(name, each, letters)).toList());
+        return view;
+    }
+
+    private Map<String, Object> view(String stream, SubscriptionStatus subscription) {
+        return view(stream, subscription, streams.deadLetters().counts());
+    }
+
+    private Map<String, Object> view(
+            String stream, SubscriptionStatus subscription, DeadLetterService.Counts letters) {
+        SubscriptionFilter group = subscription.definition().group();
+        Map<String, Object> view = StreamViews.of(subscription);
+        view.put("dead-letters", letters.of(group));
+        view.put("declared-in-file", streams.isInFile(stream, group));
+        return view;
+    }
+
     private Map<String, ?> list(ApiRequest request) throws StreamException, ApiException {
+        DeadLetterService.Counts letters = streams.deadLetters().counts();
         return OptionalPaging.page(
                 request,
                 "streams",
                 streams.list(),
                 each -> each.definition().name(),
-                StreamViews::of);
+                each -> view(each, letters));
     }
 
     private Map<String, ?> listSubscriptions(ApiRequest request)
             throws StreamException, ApiException {
+        DeadLetterService.Counts letters = streams.deadLetters().counts();
         return OptionalPaging.page(
                 request,
                 "subscriptions",
                 streams.status(name(request)).subscriptions(),
                 each -> each.definition().group().toString(),
-                StreamViews::of);
+                each -> view(name(request), each, letters));
     }
 
     private Map<String, ?> delete(ApiRequest request) throws StreamException {
@@ -151,6 +193,53 @@ public final class StreamRoutes implements ApiModule {
                 records.stream().map(each -> StreamViews.of(partition, each)).toList());
     }
 
+    private Map<String, ?> search(ApiRequest request) throws StreamException {
+        Map<String, String> given = request.query();
+        allowOnly(
+                given, "key", "topic", "publisher", "from", "to", "limit", "max-scanned", "cursor");
+        // An empty field of a form means any.
+        given.values().removeIf(String::isEmpty);
+        StreamSearch.Query query =
+                new StreamSearch.Query(
+                        given.get("key"),
+                        topicFilter(given.get("topic")),
+                        given.get("publisher"),
+                        position("from", given.getOrDefault("from", "earliest")),
+                        position("to", given.getOrDefault("to", "latest")));
+        if (query.from() instanceof Position.Time(long from)
+                && query.to() instanceof Position.Time(long to)
+                && from > to) {
+            throw StreamException.invalid("from: " + query.from() + " is after to, " + query.to());
+        }
+        StreamSearch.Found found =
+                streams.search(name(request), query)
+                        .run(
+                                given.get("cursor"),
+                                number(given, "limit", 1, MAX_FOUND).orElse(DEFAULT_READ),
+                                number(given, "max-scanned", 1, MAX_SCANNED)
+                                        .orElse(DEFAULT_SCANNED));
+        Map<String, @Nullable Object> view = new LinkedHashMap<>();
+        view.put("from", query.from().toString());
+        view.put("to", query.to().toString());
+        view.put(
+                "messages",
+                found.matches().stream()
+                        .map(each -> StreamViews.of(each.partition(), each.record()))
+                        .toList());
+        view.put("scanned", found.scanned());
+        view.put("remaining", found.remaining());
+        view.put("next-cursor", found.next());
+        return view;
+    }
+
+    private static @Nullable TopicFilter topicFilter(@Nullable String text) throws StreamException {
+        TopicFilter filter = text == null ? null : TopicFilter.parse(text);
+        if (text != null && filter == null) {
+            throw StreamException.invalid("topic: \"" + text + "\" is not a topic filter");
+        }
+        return filter;
+    }
+
     private Map<String, ?> seek(ApiRequest request)
             throws StreamException, ApiException, IOException {
         Map<String, String> body = request.flatBody();
@@ -158,7 +247,8 @@ public final class StreamRoutes implements ApiModule {
         SubscriptionFilter group = group(request);
         Position to = position("to", body.getOrDefault("to", ""));
         Map<String, Object> view =
-                StreamViews.of(
+                view(
+                        name(request),
                         streams.seek(name(request), group, partition(body).orElse(null), to));
         view.put("to", to.toString());
         return view;

@@ -12,10 +12,13 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +32,58 @@ public final class StreamService {
 
     private final Streams streams;
     private final Catalog file;
+    private final DeadLetterService deadLetters;
 
     public StreamService(Streams streams, StreamSettings settings) {
         this.streams = streams;
         this.file = new Catalog(settings.declared());
+        this.deadLetters = new DeadLetterService(streams);
+    }
+
+    public DeadLetterService deadLetters() {
+        return deadLetters;
+    }
+
+    /** The stream that serves a group; empty if the group is plain. */
+    public Optional<StreamDefinition> streamOf(SubscriptionFilter group) {
+        return streams.catalog().serving(group);
+    }
+
+    public Optional<StreamDefinition> capturing(TopicName topic) {
+        return streams.catalog().capturing(topic);
+    }
+
+    /** Whether the configuration file declares the stream, so that it cannot be changed here. */
+    public boolean isInFile(String name) {
+        return file.find(name).isPresent();
+    }
+
+    /** The same for one of its subscriptions. */
+    public boolean isInFile(String name, SubscriptionFilter group) {
+        return file.find(name).flatMap(stream -> stream.subscription(group)).isPresent();
+    }
+
+    /**
+     * Makes a plain group a durable subscription with equivalent options, in the stream that covers
+     * its filter or in a new one. Its members stay connected, and finish its backlog first.
+     */
+    public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
+            throws StreamException {
+        GroupConversion conversion =
+                new GroupConversion(group, streams.host().routes().settingsOf(group), request);
+        Catalog before = streams.catalog();
+        GroupConversion.Outcome plan = conversion.plan(before);
+        if (conversion.isDryRun()) {
+            before.with(plan.stream()).resolve(before, () -> 0);
+            return plan;
+        }
+        change(current -> current.with(conversion.plan(current).stream()));
+        LOG.info("Made {} durable in stream {}", group, plan.stream().name());
+        return plan;
+    }
+
+    StreamSearch search(String name, StreamSearch.Query query) throws StreamException {
+        return new StreamSearch(streams, definition(name), query);
     }
 
     public List<StreamStatus> list() throws StreamException {
@@ -75,23 +126,49 @@ public final class StreamService {
 
     /** Changes the options that the request names. */
     public StreamStatus update(String name, Map<?, ?> request) throws StreamException {
-        refuseIfInFile(file.find(name).isPresent(), "stream " + name);
+        refuseIfInFile(isInFile(name), "stream " + name);
+        Map<?, ?> own = new LinkedHashMap<>(request);
+        Object listed = own.remove("subscriptions");
         change(
                 current -> {
                     StreamDefinition next =
-                            StreamOptions.stream(
-                                    StreamOptions.describe(current.get(name)), request);
+                            StreamOptions.stream(StreamOptions.describe(current.get(name)), own);
                     if (!next.name().equals(name)) {
                         throw StreamException.invalid("name: a stream cannot be renamed");
                     }
-                    return current.merge(next);
+                    Catalog merged = current.merge(next);
+                    return listed == null
+                            ? merged
+                            : merged.with(withSubscriptions(merged.get(name), listed));
                 });
         LOG.info("Updated stream {}", name);
         return status(name);
     }
 
+    /** Creates the listed subscriptions, or changes what the list names of them. */
+    private static StreamDefinition withSubscriptions(StreamDefinition stream, Object listed)
+            throws StreamException {
+        List<SubscriptionDefinition> parsed =
+                StreamOptions.stream(
+                                StreamOptions.describe(stream), Map.of("subscriptions", listed))
+                        .subscriptions();
+        StreamDefinition next = stream;
+        for (int i = 0; i < parsed.size(); i++) {
+            SubscriptionDefinition old = stream.subscription(parsed.get(i).group()).orElse(null);
+            Map<?, ?> options = new LinkedHashMap<>((Map<?, ?>) ((List<?>) listed).get(i));
+            // As in the file, the start counts only at creation.
+            options.remove("start");
+            next =
+                    next.with(
+                            old == null
+                                    ? parsed.get(i)
+                                    : SubscriptionPatch.apply(old, stream, options));
+        }
+        return next;
+    }
+
     public void delete(String name) throws StreamException {
-        refuseIfInFile(file.find(name).isPresent(), "stream " + name);
+        refuseIfInFile(isInFile(name), "stream " + name);
         long messages = status(name).messages();
         change(current -> current.without(name));
         LOG.info("Deleted stream {} with {} messages", name, messages);
@@ -120,15 +197,11 @@ public final class StreamService {
         refuseIfInFile(name, group);
         change(
                 current -> {
-                    SubscriptionDefinition old = subscription(current, name, group);
-                    SubscriptionDefinition next =
-                            StreamOptions.subscription(StreamOptions.describe(old), request);
-                    if (!next.group().equals(group) || !next.start().equals(old.start())) {
-                        throw StreamException.invalid(
-                                "share, filter and start cannot be changed; seek moves a"
-                                        + " subscription");
-                    }
-                    return current.with(current.get(name).with(next.withPaused(old.paused())));
+                    StreamDefinition stream = current.get(name);
+                    return current.with(
+                            stream.with(
+                                    SubscriptionPatch.apply(
+                                            subscription(current, name, group), stream, request)));
                 });
         return status(name, group);
     }
@@ -181,9 +254,7 @@ public final class StreamService {
     }
 
     private void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
-        refuseIfInFile(
-                file.find(name).flatMap(stream -> stream.subscription(group)).isPresent(),
-                "subscription " + group);
+        refuseIfInFile(isInFile(name, group), "subscription " + group);
     }
 
     private static void refuseIfInFile(boolean inFile, String what) throws StreamException {

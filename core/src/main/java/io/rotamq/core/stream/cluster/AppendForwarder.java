@@ -112,6 +112,11 @@ final class AppendForwarder implements PartitionWriter {
         return refusal != null;
     }
 
+    @Override
+    public boolean isIdle() {
+        return batches.isEmpty();
+    }
+
     /** Sends the oldest batch unless the current leader has it. */
     void send() {
 

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.stream.Cutover;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
@@ -52,6 +53,7 @@ final class ClusterStream {
     final OwnedPartitions owned;
     final PartitionLeaders leaders;
     final RemoteOperations operations;
+    final Cutovers cutovers;
     private final NodeContext node;
     private final Waits waits;
     private final Requests requests;
@@ -89,7 +91,8 @@ final class ClusterStream {
         leaders = new PartitionLeaders(definition, owned, peers, loop, node.blocking(), waits);
         requests = new Requests(peers, waits);
         operations = new RemoteOperations(peers, requests, waits, node.registered());
-        handler = new RequestHandler(owned, this::definition, node.streams());
+        cutovers = new Cutovers(peers, requests);
+        handler = new RequestHandler(owned, this::definition, node.streams(), cutovers);
         for (int i = 0; i < definition.partitions(); i++) {
             forwarders.add(new AppendForwarder(definition.name(), i, peers, node.producer(), loop));
         }
@@ -117,6 +120,7 @@ final class ClusterStream {
     void update(
             StreamDefinition next,
             Map<Long, ClusterSubscription> added,
+            @Nullable Cutover cutover,
             Callback<List<Long>> then) {
         StreamDefinition previous = definition;
         definition = next;
@@ -131,9 +135,11 @@ final class ClusterStream {
         }
         subscriptions.putAll(added);
         added.forEach(
-                (id, each) ->
-                        owned.subscribe(
-                                next.subscription(id).orElseThrow(), true, each::start, ignored()));
+                (id, each) -> {
+                    SubscriptionDefinition defined = next.subscription(id).orElseThrow();
+                    owned.subscribe(
+                            defined, true, Cutover.of(cutover, defined), each::start, ignored());
+                });
         owned.update(next, then);
     }
 
@@ -166,6 +172,7 @@ final class ClusterStream {
     }
 
     void sessionChanged(String name, @Nullable Peer next) {
+        cutovers.sessionChanged();
         peers.sessionChanged(name, next);
         peersChanged();
     }

@@ -8,6 +8,8 @@ import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.StreamBackend;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -166,6 +168,15 @@ public final class ClusterStreams implements StreamBackend {
             int limit,
             Callback<Redrive.Result> then) {
         operate(letters, each -> each.redrive(origin.id(), subscription.id(), limit, then));
+    }
+
+    @Override
+    public void deadLetters(
+            StreamDefinition stream,
+            int partition,
+            DeadLetterRequest request,
+            Callback<DeadLetterReply> then) {
+        operate(stream, each -> each.deadLetters(partition, request, then));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.Redrive;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -24,8 +26,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Status, seek, read and redrive of one stream, carried out by the leaders of its partitions. Owned
- * by the stream's shard.
+ * Status, seek, read and the dead letters of one stream, carried out by the leaders of its
+ * partitions. Owned by the stream's shard.
  */
 final class RemoteOperations {
     private static final long STATUS_MILLIS = 3_000;
@@ -170,7 +172,7 @@ final class RemoteOperations {
      * This stream holds the dead letters. Its partitions take turns, since they share the limit.
      */
     void redrive(long origin, long subscription, int limit, Callback<Redrive.Result> then) {
-        redrive(origin, subscription, limit, 0, new Redrive.Result(0, 0, 0), then);
+        redrive(origin, subscription, limit, 0, Redrive.Result.NONE, then);
     }
 
     private void redrive(
@@ -192,12 +194,26 @@ final class RemoteOperations {
                 then.after(
                         in -> {
                             Redrive.Result next =
-                                    new Redrive.Result(
-                                            sum.sent() + in.number(),
-                                            sum.examined() + in.number(),
-                                            sum.remaining() + in.number());
+                                    sum.plus(
+                                            new Redrive.Result(
+                                                    in.number(), in.number(), in.number()));
                             redrive(origin, subscription, limit, partition + 1, next, then);
                         }));
+    }
+
+    /** A count is part of a status, so it waits for no election. */
+    void deadLetters(int partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
+        Encoder out =
+                request.writeTo(request(RequestHandler.DEAD_LETTERS).integers(List.of(partition)));
+        Callback<Decoder> read = then.after(in -> then.done(DeadLetterReply.read(in)));
+        Peer leader = peers.leader(partition);
+        if (request.action() != DeadLetterRequest.Action.COUNT) {
+            askLeader(partition, out, read);
+        } else if (leader == null) {
+            then.failed(noLeader(List.of(partition)));
+        } else {
+            requests.ask(leader, out, STATUS_MILLIS, read);
+        }
     }
 
     private void askLeader(int partition, Encoder body, Callback<Decoder> then) {

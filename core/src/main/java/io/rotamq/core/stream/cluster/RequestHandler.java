@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.OwnedPartitions;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -24,15 +25,20 @@ final class RequestHandler {
     static final int SEEK = 2;
     static final int READ = 3;
     static final int REDRIVE = 4;
+    static final int DEAD_LETTERS = 5;
+    static final int CUTOVER = 6;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
     private final Map<Long, ClusterStream> streams;
+    private final Cutovers cutovers;
 
     RequestHandler(
             OwnedPartitions owned,
             Supplier<StreamDefinition> definition,
-            Map<Long, ClusterStream> streams) {
+            Map<Long, ClusterStream> streams,
+            Cutovers cutovers) {
+        this.cutovers = cutovers;
         this.owned = owned;
         this.definition = definition;
         this.streams = streams;
@@ -50,6 +56,12 @@ final class RequestHandler {
                                 reply.after(_ -> reply.done(new Encoder())));
                 case READ -> read(in, reply);
                 case REDRIVE -> redrive(in, reply);
+                case DEAD_LETTERS ->
+                        owned.deadLetters(
+                                partitions(in).getFirst(),
+                                DeadLetterRequest.read(in),
+                                reply.after(result -> reply.done(result.writeTo(new Encoder()))));
+                case CUTOVER -> cutovers.answer(in, reply);
                 default ->
                         throw StreamException.unavailable("a node is too old for this operation");
             }
@@ -84,7 +96,6 @@ final class RequestHandler {
             throw StreamException.notFound("the stream has been deleted");
         }
         owned.redrive(
-                origin.capture,
                 subscription(origin.definition(), in),
                 partitions(in),
                 in.integer(),

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.CatalogRecord;
+import io.rotamq.core.stream.Cutover;
 import io.rotamq.core.stream.GroupBinding;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.CatalogVersion;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Starts, updates and stops this node's streams to match a catalog. Owned by the first shard. */
 final class RunningStreams {
@@ -76,10 +78,36 @@ final class RunningStreams {
                             .filter(each -> !node.streams().containsKey(each.id()))
                             .map(this::create)
                             .toList();
+            Map<Long, Cutover> cutovers = beginCutovers(changed, before);
             streams.install(after, each -> get(each).capture);
-            Callback.all(changed, (each, done) -> update(each, before, done), then);
+            Callback.all(
+                    changed,
+                    (each, done) -> update(each, before, cutovers.get(each.stream().id()), done),
+                    then);
             created.forEach(introduce);
         }
+    }
+
+    /** A new stream has no earlier records, so nothing is held back for it. */
+    private Map<Long, Cutover> beginCutovers(List<CatalogRecord> changed, Catalog before) {
+        Map<Long, Cutover> begun = new HashMap<>();
+        for (CatalogRecord record : changed) {
+            StreamDefinition next = record.stream();
+            ClusterStream stream = get(next);
+            Cutover cutover =
+                    record.deleted()
+                            ? null
+                            : Cutover.begin(
+                                    stream.capture,
+                                    streams.host(),
+                                    stream.loop,
+                                    before.missing(next),
+                                    before.find(next.name()).isPresent());
+            if (cutover != null) {
+                begun.put(next.id(), cutover);
+            }
+        }
+        return begun;
     }
 
     private ClusterStream create(StreamDefinition definition) {
@@ -89,7 +117,11 @@ final class RunningStreams {
         return stream;
     }
 
-    private void update(CatalogRecord record, Catalog before, Callback<List<Long>> then) {
+    private void update(
+            CatalogRecord record,
+            Catalog before,
+            @Nullable Cutover cutover,
+            Callback<List<Long>> then) {
         ClusterStream stream = get(record.stream());
         if (record.deleted()) {
             stream.post(stream::delete);
@@ -101,13 +133,19 @@ final class RunningStreams {
         for (SubscriptionDefinition each : before.missing(record.stream())) {
             GroupBinding binding = new GroupBinding(streams.host(), each.group(), stream.loop);
             bindings.put(each.group().toString(), binding);
+            if (Cutover.of(cutover, each) != null) {
+                binding.expectForwarded();
+            }
             added.put(each.id(), new ClusterSubscription(each, stream.peers, binding, stream.loop));
         }
         subscriptions.putAll(added);
         // Posted first, so that "latest" lies before every message that bypasses the group.
-        stream.post(() -> stream.update(record.stream(), added, then));
+        stream.post(() -> stream.update(record.stream(), added, cutover, then));
         bindings.forEach(streams.host().routes().sources()::bind);
         bindings.values().forEach(GroupBinding::membersChanged);
+        if (cutover != null) {
+            stream.post(() -> stream.cutovers.start(cutover));
+        }
     }
 
     private void unbind(SubscriptionDefinition removed) {

@@ -161,6 +161,11 @@ public final class Partition implements PartitionWriter {
         }
     }
 
+    @Override
+    public boolean isIdle() {
+        return batch.isEmpty() && pendingAppends == 0;
+    }
+
     private void flush() {
         if (batch.isEmpty() || state == State.OPENING || positionUnknown) {
             return;

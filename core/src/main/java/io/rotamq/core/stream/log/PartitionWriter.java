@@ -7,6 +7,9 @@ public interface PartitionWriter {
     /** Appends an encoded record. The listener is called in a later task. */
     void append(byte[] record, @Nullable AppendListener then);
 
+    /** Whether every append so far is committed or has failed. */
+    boolean isIdle();
+
     /** Whether an append would fail at once; any shard. */
     default boolean isRefusing() {
         return false;

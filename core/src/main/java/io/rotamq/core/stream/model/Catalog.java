@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class Catalog {
     /** User property of a dead letter that holds its routing key. */
     public static final String ORIGINAL_KEY = "original-key";
+
+    /** Leaves room for a suffix within the 100 characters of a name. */
+    private static final int MAX_STEM = 90;
 
     private final Map<String, StreamDefinition> streams = new TreeMap<>();
 
@@ -46,6 +50,13 @@ public final class Catalog {
 
     public Optional<StreamDefinition> covering(TopicFilter filter) {
         return streams.values().stream().filter(stream -> stream.covers(filter)).findFirst();
+    }
+
+    /** The stream that a group is a durable subscription of. */
+    public Optional<StreamDefinition> serving(SubscriptionFilter group) {
+        return streams.values().stream()
+                .filter(stream -> stream.subscription(group).isPresent())
+                .findFirst();
     }
 
     /** The subscriptions of a stream that it does not have in this catalog. */
@@ -125,7 +136,11 @@ public final class Catalog {
         Catalog next = new Catalog(streams.values());
         for (StreamDefinition stream : streams.values()) {
             CatalogRules.checkStream(stream, previous.streams.get(stream.name()));
-            deadLetterTopics(stream).forEach(topic -> next.captureDeadLetters(stream, topic));
+            deadLetterTopics(stream)
+                    .forEach(
+                            topic ->
+                                    next.captureDeadLetters(
+                                            stream.name(), topic, stream.clientSubscriptions()));
         }
         CatalogRules.checkTogether(next, previous);
         next.streams.replaceAll(
@@ -133,7 +148,7 @@ public final class Catalog {
         return next;
     }
 
-    static List<TopicName> deadLetterTopics(StreamDefinition stream) {
+    public static List<TopicName> deadLetterTopics(StreamDefinition stream) {
         List<TopicName> topics = new ArrayList<>();
         for (SubscriptionDefinition subscription : stream.subscriptions()) {
             TopicName topic = subscription.policy().deadLetterTopic();
@@ -144,14 +159,31 @@ public final class Catalog {
         return topics;
     }
 
-    private void captureDeadLetters(StreamDefinition origin, TopicName topic) {
+    /** Adds a stream for a dead-letter topic, named after its origin, unless one captures it. */
+    public Catalog withDeadLetters(String origin, TopicName topic) {
+        Catalog next = new Catalog(streams.values());
+        next.captureDeadLetters(origin, topic, false);
+        return next;
+    }
+
+    /** A valid stream name that is like this text, and that no stream has. */
+    public String freeName(String text, String suffix) {
+        String valid = text.replaceAll("[^A-Za-z0-9._-]+", "-").replaceFirst("^[._-]+", "");
+        String stem =
+                (valid.isEmpty() ? "group" : valid.substring(0, Math.min(valid.length(), MAX_STEM)))
+                        + suffix;
+        String name = stem;
+        for (int n = 2; streams.containsKey(name); n++) {
+            name = stem + "-" + n;
+        }
+        return name;
+    }
+
+    private void captureDeadLetters(String origin, TopicName topic, boolean clientSubscriptions) {
         if (capturing(topic).isPresent()) {
             return;
         }
-        String name = origin.name() + "-dead";
-        for (int n = 2; streams.containsKey(name); n++) {
-            name = origin.name() + "-dead-" + n;
-        }
+        String name = freeName(origin, "-dead");
         TopicFilter filter = Objects.requireNonNull(TopicFilter.parse(topic.toString()));
         streams.put(
                 name,
@@ -162,7 +194,7 @@ public final class Catalog {
                         1,
                         new RoutingKey.UserProperty(ORIGINAL_KEY),
                         Retention.FOREVER,
-                        origin.clientSubscriptions(),
+                        clientSubscriptions,
                         List.of()));
     }
 

@@ -223,6 +223,8 @@ final class StreamSubscriptionCommands {
 
     @Command(name = "redrive", description = "Sends the dead letters of a subscription back to it.")
     static final class SendBack extends OfSubscription {
+        private static final int MAX_LIMIT = 10_000;
+
         private long sent;
         private long left = Long.MAX_VALUE;
 
@@ -241,7 +243,7 @@ final class StreamSubscriptionCommands {
                 long examined = answer.path("examined").asLong();
                 sent += answer.path("sent").asLong();
                 left = Math.min(left - examined, answer.path("remaining").asLong());
-                put("limit", Math.min(left, examined));
+                put("limit", Math.clamp(left, 1, MAX_LIMIT));
                 print(answer);
             }
         }

@@ -114,7 +114,11 @@ final class StreamTables {
                 Table.escapeControls(
                         summary(subscription)
                                 + ", "
-                                + pairs(subscription, "blocked-keys", "consumers")));
+                                + pairs(
+                                        subscription,
+                                        "blocked-keys",
+                                        "consumers",
+                                        "dead-letters")));
         out.println(
                 Table.escapeControls(
                         "Options: "

@@ -41,7 +41,8 @@ final class StreamsCommand implements Callable<Integer> {
                         .addSubcommand(new Show(context))
                         .addSubcommand(new Update(context))
                         .addSubcommand(new Delete(context))
-                        .addSubcommand(new Read(context));
+                        .addSubcommand(new Read(context))
+                        .addSubcommand(new StreamFindCommand(context));
         StreamSubscriptionCommands.all(context).forEach(streams::addSubcommand);
         return streams;
     }

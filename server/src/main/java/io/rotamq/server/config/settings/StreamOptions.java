@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
@@ -272,6 +273,22 @@ public final class StreamOptions {
         return options;
     }
 
+    /** The options of a plain group that a subscription has too, in the form of a request. */
+    public static Map<String, Object> describe(GroupSettings plain) {
+        Map<String, Object> options = new LinkedHashMap<>(RetryOptions.describe(plain.retry()));
+        options.put(
+                RETRY_DELAY.key(),
+                RETRY_DELAY.type().show(Duration.ofMillis(plain.delivery().retryDelay())));
+        options.put(
+                ON_REJECT.key(), RetryOptions.ON_REJECT.type().show(plain.delivery().onReject()));
+        return options;
+    }
+
+    /** A key rule as a request gives it. */
+    public static String describe(RoutingKey key) {
+        return KEY.type().show(key);
+    }
+
     private static Values require(RawValue.Entry entry, Setting<?>... required)
             throws ConfigurationException {
         for (Setting<?> setting : required) {
@@ -303,6 +320,8 @@ public final class StreamOptions {
             Setting<?> setting = schema.find(key);
             if (setting == null && value instanceof Map<?, ?> section && schema.isSection(key)) {
                 assign(key + ".", section, schema, assigned);
+            } else if (setting == null && value == null && schema.isSection(key)) {
+                assigned.keySet().removeIf(given -> given.key().startsWith(key + "."));
             } else if (setting == null) {
                 throw ConfigurationException.at(REQUEST, key, schema.unknown(key));
             } else if (value == null) {

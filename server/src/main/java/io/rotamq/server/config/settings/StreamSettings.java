@@ -17,7 +17,7 @@ import java.util.Map;
 public record StreamSettings(List<StreamDefinition> declared) {
     public static final StreamSettings NONE = new StreamSettings(List.of());
 
-    static final Setting<List<RawValue.Entry>> STREAMS =
+    public static final Setting<List<RawValue.Entry>> STREAMS =
             Setting.of(
                     "streams",
                     new EntryListType(StreamOptions.STREAM),

@@ -1,0 +1,322 @@
+package io.rotamq.core.stream.deadletter;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.dispatch.DeadLetterIndex;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Internal. The dead letters in one partition. New records are indexed when a request comes, so
+ * appending costs nothing. A decision is saved after its effect: a crash can repeat a redrive, but
+ * loses no letter. Owned by the stream's shard, which runs one request at a time.
+ */
+public final class DeadLetterQueue {
+    private static final int PAGE = 512;
+
+    /** After this time a request ends with what it has done. */
+    private static final long WORK_MILLIS = 1_500;
+
+    private static final long MAX_LISTED_BYTES = 1 << 20;
+
+    /** Fewer records than this are simply scanned again after a restart. */
+    private static final long MAX_UNSAVED = 10_000;
+
+    private final String stream;
+    private final Partition partition;
+    private final EventLoop loop;
+    private final Groups groups;
+
+    /** By group, the offset before which an earlier release has redriven every letter. */
+    private final Map<String, Long> redrivenBefore = new HashMap<>();
+
+    private DeadLetterIndex index = new DeadLetterIndex();
+    private boolean loaded;
+    private long saved;
+    private long deadline;
+
+    /** The groups that letters come from. */
+    public interface Groups {
+        /** By group, the name of the cursor in which earlier releases recorded its redrives. */
+        Map<String, String> earlierCursors();
+
+        /** Gives the original to its group alone; the callback runs on this shard. */
+        void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then);
+    }
+
+    public DeadLetterQueue(String stream, Partition partition, EventLoop loop, Groups groups) {
+        this.stream = stream;
+        this.partition = partition;
+        this.loop = loop;
+        this.groups = groups;
+    }
+
+    public void handle(DeadLetterRequest request, Callback<DeadLetterReply> then) {
+        // Letters that fail again during a redrive lie behind this end.
+        long end = partition.end();
+        deadline = loop.now() + WORK_MILLIS;
+        load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
+    }
+
+    private void load(Callback<Boolean> then) {
+        if (loaded) {
+            then.done(true);
+            return;
+        }
+        partition
+                .log()
+                .cursor(
+                        DeadLetterIndex.CURSOR,
+                        then.after(
+                                found -> {
+                                    index =
+                                            found.map(DeadLetterIndex::decode)
+                                                    .orElseGet(DeadLetterIndex::new);
+                                    saved = index.scanned();
+                                    Callback.all(
+                                            List.copyOf(groups.earlierCursors().entrySet()),
+                                            this::loadEarlier,
+                                            then.after(
+                                                    _ -> {
+                                                        loaded = true;
+                                                        then.done(true);
+                                                    }));
+                                }));
+    }
+
+    private void loadEarlier(Map.Entry<String, String> cursor, Callback<Boolean> then) {
+        partition
+                .log()
+                .cursor(
+                        cursor.getValue(),
+                        then.after(
+                                found -> {
+                                    long position = found.map(Log.Cursor::position).orElse(0L);
+                                    redrivenBefore.put(cursor.getKey(), position);
+                                    index.removeBefore(cursor.getKey(), position);
+                                    then.done(true);
+                                }));
+    }
+
+    private void scan(long end, Callback<Boolean> then) {
+        index.trim(partition.start());
+        if (index.scanned() >= end || loop.now() > deadline) {
+            then.done(true);
+            return;
+        }
+        partition.read(
+                index.scanned(),
+                (int) Math.min(PAGE, end - index.scanned()),
+                then.after(
+                        records -> {
+                            records.forEach(this::index);
+                            index.scannedTo(
+                                    records.isEmpty() ? end : records.getLast().offset() + 1);
+                            scan(end, then);
+                        }));
+    }
+
+    private void index(StreamRecord record) {
+        StoredDeadLetter letter = StoredDeadLetter.of(record);
+        if (letter != null && record.offset() >= redrivenBefore.getOrDefault(letter.group(), 0L)) {
+            index.add(letter.group(), record.offset());
+        }
+    }
+
+    private void act(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
+        if (index.scanned() - saved >= MAX_UNSAVED) {
+            saved = index.scanned();
+            partition
+                    .log()
+                    .saveCursor(
+                            DeadLetterIndex.CURSOR,
+                            saved,
+                            index.encode(),
+                            Callback.of(_ -> {}, _ -> {}));
+        }
+        deadline = loop.now() + WORK_MILLIS;
+        String group = request.group();
+        List<Long> chosen =
+                request.offsets().isEmpty()
+                        ? index.offsets(group, request.from(), request.limit())
+                        : request.offsets().stream()
+                                .filter(each -> index.contains(group, each))
+                                .limit(request.limit())
+                                .toList();
+        List<StreamRecord> listed = new ArrayList<>();
+        List<Long> decided = new ArrayList<>();
+        Callback<Boolean> reply =
+                then.after(
+                        _ ->
+                                then.done(
+                                        new DeadLetterReply(
+                                                index.counts(),
+                                                Math.max(0, end - index.scanned()),
+                                                listed,
+                                                decided)));
+        switch (request.action()) {
+            case COUNT -> reply.done(true);
+            case LIST -> list(chosen, listed, 0, reply);
+            case REDRIVE -> redrive(group, chosen, decided, reply);
+            case DISCARD ->
+                    decide(
+                            group,
+                            chosen,
+                            then.after(
+                                    _ -> {
+                                        decided.addAll(chosen);
+                                        countDiscarded(group, chosen.size());
+                                        reply.done(true);
+                                    }));
+        }
+    }
+
+    private void countDiscarded(String group, int count) {
+        if (count > 0) {
+            loop.meter()
+                    .drop(
+                            DropReason.PURGED,
+                            count,
+                            LogSubject.of("group", group),
+                            "dead letters discarded");
+        }
+    }
+
+    /**
+     * The records of some offsets.
+     *
+     * @param rest the offsets that it does not cover
+     */
+    private record Page(List<StreamRecord> records, List<Long> rest) {}
+
+    private void read(List<Long> offsets, Callback<Page> then) {
+        long first = offsets.getFirst();
+        long span =
+                1
+                        + offsets.stream()
+                                .takeWhile(each -> each < first + PAGE)
+                                .reduce(first, Math::max)
+                        - first;
+        partition.read(
+                first,
+                (int) span,
+                then.after(
+                        records -> {
+                            long last =
+                                    records.isEmpty() ? Long.MAX_VALUE : records.getLast().offset();
+                            int covered =
+                                    (int) offsets.stream().takeWhile(each -> each <= last).count();
+                            then.done(
+                                    new Page(
+                                            records.stream()
+                                                    .filter(
+                                                            each ->
+                                                                    Collections.binarySearch(
+                                                                                    offsets,
+                                                                                    each.offset())
+                                                                            >= 0)
+                                                    .toList(),
+                                            offsets.subList(covered, offsets.size())));
+                        }));
+    }
+
+    private void list(
+            List<Long> offsets, List<StreamRecord> listed, long bytes, Callback<Boolean> then) {
+        if (offsets.isEmpty() || bytes >= MAX_LISTED_BYTES) {
+            then.done(true);
+            return;
+        }
+        read(
+                offsets,
+                then.after(
+                        page -> {
+                            listed.addAll(page.records());
+                            list(
+                                    page.rest(),
+                                    listed,
+                                    bytes
+                                            + page.records().stream()
+                                                    .mapToLong(StreamRecord::size)
+                                                    .sum(),
+                                    then);
+                        }));
+    }
+
+    private void redrive(
+            String group, List<Long> offsets, List<Long> decided, Callback<Boolean> then) {
+        if (offsets.isEmpty() || loop.now() > deadline) {
+            then.done(true);
+            return;
+        }
+        read(
+                offsets,
+                then.after(
+                        page -> {
+                            List<Long> sent = new ArrayList<>();
+                            Callback<Boolean> next =
+                                    then.after(
+                                            _ -> {
+                                                decided.addAll(sent);
+                                                redrive(group, page.rest(), decided, then);
+                                            });
+                            Callback.<StreamRecord, Boolean>all(
+                                    page.records(),
+                                    (record, done) -> sendBack(record, sent, done),
+                                    Callback.of(
+                                            _ -> decide(group, sent, next),
+                                            problem ->
+                                                    decide(
+                                                            group,
+                                                            sent,
+                                                            then.after(
+                                                                    _ -> then.failed(problem)))));
+                        }));
+    }
+
+    private void sendBack(StreamRecord record, List<Long> sent, Callback<Boolean> then) {
+        groups.sendBack(
+                Objects.requireNonNull(StoredDeadLetter.of(record)),
+                StoredDeadLetter.id(stream, partition.index(), record.offset()),
+                then.after(
+                        _ -> {
+                            sent.add(record.offset());
+                            then.done(true);
+                        }));
+    }
+
+    private void decide(String group, List<Long> offsets, Callback<Boolean> then) {
+        if (offsets.isEmpty()) {
+            then.done(true);
+            return;
+        }
+        offsets.forEach(each -> index.remove(group, each));
+        saved = index.scanned();
+        partition
+                .log()
+                .saveCursor(
+                        DeadLetterIndex.CURSOR,
+                        saved,
+                        index.encode(),
+                        Callback.of(
+                                _ -> then.done(true),
+                                problem -> {
+                                    // The stored index is the truth.
+                                    loaded = false;
+                                    then.failed(
+                                            StreamException.unavailable(
+                                                    "the decision is not saved, so the dead letters"
+                                                            + " stay listed: "
+                                                            + problem.getMessage()));
+                                }));
+    }
+}

@@ -1,0 +1,132 @@
+package io.rotamq.core.stream.deadletter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.stream.dispatch.DeadLetters;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperty;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Internal. A stream's record read as a dead letter: the original message, and why it failed. */
+public final class StoredDeadLetter {
+    /** The user property that marks a redriven message; its value identifies the letter. */
+    public static final String REDRIVEN = "redriven";
+
+    private static final String TOPIC = "original-topic";
+    private static final String GROUP = "dead-letter-subscription";
+    private static final List<String> STREAM_ORIGIN =
+            List.of(
+                    DeadLetters.ORIGINAL_STREAM,
+                    "original-partition",
+                    "original-offset",
+                    Catalog.ORIGINAL_KEY);
+
+    private final StreamRecord record;
+    private final TopicName topic;
+    private final byte[] properties;
+    private final Map<String, String> added;
+
+    private StoredDeadLetter(
+            StreamRecord record, TopicName topic, byte[] properties, Map<String, String> added) {
+        this.record = record;
+        this.topic = topic;
+        this.properties = properties;
+        this.added = added;
+    }
+
+    /** Null unless the broker published the record as a dead letter. */
+    public static @Nullable StoredDeadLetter of(StreamRecord record) {
+        if (!record.publisher().equals(DeadLetter.CLIENT_ID)) {
+            return null;
+        }
+        byte[] all = record.properties();
+        int from = UserProperties.lastIndexOf(all, TOPIC.getBytes(UTF_8));
+        if (from < 0) {
+            return null;
+        }
+        int origin = UserProperties.lastIndexOf(all, DeadLetters.ORIGINAL_STREAM.getBytes(UTF_8));
+        // A plain group adds no origin, and its publisher may use the same name.
+        if (origin >= 0 && origin < from && names(all, origin, from).equals(STREAM_ORIGIN)) {
+            from = origin;
+        }
+        Map<String, String> added = new LinkedHashMap<>();
+        UserProperties.decode(Arrays.copyOfRange(all, from, all.length))
+                .forEach(each -> added.put(each.name(), each.value()));
+        TopicName topic = TopicName.parse(added.getOrDefault(TOPIC, "").getBytes(UTF_8));
+        return topic == null || !added.containsKey(GROUP)
+                ? null
+                : new StoredDeadLetter(record, topic, Arrays.copyOf(all, from), added);
+    }
+
+    /** What operators and the {@link #REDRIVEN} property call a letter. */
+    public static String id(String stream, int partition, long offset) {
+        return stream + ":" + partition + ":" + offset;
+    }
+
+    private static List<String> names(byte[] properties, int from, int to) {
+        return UserProperties.decode(Arrays.copyOfRange(properties, from, to)).stream()
+                .map(UserProperty::name)
+                .toList();
+    }
+
+    public StreamRecord record() {
+        return record;
+    }
+
+    /** The group that gave the message up, as {@code $share/name/filter}. */
+    public String group() {
+        return added.getOrDefault(GROUP, "");
+    }
+
+    public TopicName topic() {
+        return topic;
+    }
+
+    /** The client identifier of the original's publisher. */
+    public String publisher() {
+        return added.getOrDefault("original-publisher", "");
+    }
+
+    /** The original's encoded properties. */
+    public byte[] properties() {
+        return properties;
+    }
+
+    /** The user properties that the broker added, by name. */
+    public Map<String, String> added() {
+        return added;
+    }
+
+    /** The original with this mark, in place of one from an earlier redrive. */
+    public Publish redriven(String id) {
+        int mark = UserProperties.lastIndexOf(properties, REDRIVEN.getBytes(UTF_8));
+        boolean marked =
+                mark >= 0
+                        && UserProperties.valueAt(properties, mark).matches("[^:]+:[0-9]+:[0-9]+")
+                        && mark
+                                        + UserProperties.size(
+                                                REDRIVEN.getBytes(UTF_8),
+                                                UserProperties.valueAt(properties, mark)
+                                                        .getBytes(UTF_8))
+                                == properties.length;
+        byte[] own = marked ? Arrays.copyOf(properties, mark) : properties;
+        return new Publish(
+                topic,
+                record.payload(),
+                1,
+                false,
+                false,
+                0,
+                -1,
+                UserProperties.append(own, REDRIVEN, id));
+    }
+}

@@ -1,0 +1,119 @@
+package io.rotamq.core.stream.dispatch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.port.Log;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Internal. By group, the offsets of a partition's dead letters that await a decision. It is stored
+ * as a cursor whose position is the first offset that has not been scanned.
+ */
+public final class DeadLetterIndex {
+    public static final String CURSOR = "dead-letters";
+
+    private static final byte VERSION = 1;
+
+    private final Map<String, OffsetSet> groups = new TreeMap<>();
+    private long scanned;
+
+    /** A state in an unknown format is scanned again, which repeats letters and loses none. */
+    public static DeadLetterIndex decode(Log.Cursor saved) {
+        DeadLetterIndex index = new DeadLetterIndex();
+        ByteBuffer in = ByteBuffer.wrap(saved.state());
+        if (in.hasRemaining() && in.get() == VERSION) {
+            index.scanned = saved.position();
+            while (in.hasRemaining()) {
+                byte[] name = new byte[in.getInt()];
+                in.get(name);
+                index.of(new String(name, UTF_8)).readFrom(in);
+            }
+        }
+        return index;
+    }
+
+    public byte[] encode() {
+        int size = 1;
+        for (Map.Entry<String, OffsetSet> each : groups.entrySet()) {
+            size +=
+                    Integer.BYTES
+                            + each.getKey().getBytes(UTF_8).length
+                            + each.getValue().encodedSize();
+        }
+        ByteBuffer out = ByteBuffer.allocate(size).put(VERSION);
+        groups.forEach(
+                (group, offsets) -> {
+                    byte[] name = group.getBytes(UTF_8);
+                    offsets.writeTo(out.putInt(name.length).put(name));
+                });
+        return out.array();
+    }
+
+    public long scanned() {
+        return scanned;
+    }
+
+    public void scannedTo(long offset) {
+        scanned = Math.max(scanned, offset);
+    }
+
+    /** The offset must not have been scanned before. */
+    public void add(String group, long offset) {
+        of(group).add(offset);
+    }
+
+    public boolean contains(String group, long offset) {
+        OffsetSet offsets = groups.get(group);
+        return offsets != null && offsets.ceiling(offset, -1) == offset;
+    }
+
+    public void remove(String group, long offset) {
+        OffsetSet offsets = groups.get(group);
+        if (offsets != null) {
+            offsets.remove(offset);
+            if (offsets.size() == 0) {
+                groups.remove(group);
+            }
+        }
+    }
+
+    public void removeBefore(String group, long end) {
+        for (List<Long> first = offsets(group, 0, 1);
+                !first.isEmpty() && first.getFirst() < end;
+                first = offsets(group, 0, 1)) {
+            remove(group, first.getFirst());
+        }
+    }
+
+    /** Forgets what retention has removed. */
+    public void trim(long start) {
+        List.copyOf(groups.keySet()).forEach(group -> removeBefore(group, start));
+        scannedTo(start);
+    }
+
+    /** The lowest offsets of a group's letters at or after {@code from}. */
+    public List<Long> offsets(String group, long from, int limit) {
+        List<Long> found = new ArrayList<>();
+        OffsetSet offsets = groups.get(group);
+        long next = offsets == null ? -1 : offsets.ceiling(from, -1);
+        while (offsets != null && next >= 0 && found.size() < limit) {
+            found.add(next);
+            next = offsets.ceiling(next + 1, -1);
+        }
+        return found;
+    }
+
+    public Map<String, Long> counts() {
+        Map<String, Long> counts = new TreeMap<>();
+        groups.forEach((group, offsets) -> counts.put(group, offsets.size()));
+        return counts;
+    }
+
+    private OffsetSet of(String group) {
+        return groups.computeIfAbsent(group, _ -> new OffsetSet());
+    }
+}

@@ -1,0 +1,327 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
+import io.rotamq.core.stream.deadletter.StoredDeadLetter;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Internal. The stored dead letters of plain and durable groups, as blocking calls; never for a
+ * shard's thread. A group's letters are in the stream that captures its dead-letter topic, or in
+ * one that was created for an earlier topic.
+ */
+public final class DeadLetterService {
+    public static final int MAX_LISTED = 1_000;
+    public static final int MAX_DECIDED = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterService.class);
+    private static final Pattern ID = Pattern.compile("([^:]+):([0-9]{1,3}):([0-9]{1,18})");
+    private static final RoutingKey CREATED_KEY = new RoutingKey.UserProperty(Catalog.ORIGINAL_KEY);
+    private static final long MAX_PAGE_BYTES = 4 << 20;
+
+    /** After this time a request to decide all letters ends with those that it has done. */
+    private static final long WORK_NANOS = 10_000_000_000L;
+
+    private final Streams streams;
+
+    /**
+     * The letters that await a decision.
+     *
+     * @param byGroup by {@code $share/name/filter}
+     * @param complete false if a partition did not answer, or has not been scanned to its end yet
+     */
+    public record Counts(Map<String, Long> byGroup, boolean complete) {
+        public long of(SubscriptionFilter group) {
+            return byGroup.getOrDefault(group.toString(), 0L);
+        }
+    }
+
+    /** One dead letter. */
+    public record Letter(String id, StoredDeadLetter stored) {}
+
+    /**
+     * Some of a group's letters, in each partition oldest first.
+     *
+     * @param next continues the list; null at its end
+     * @param stream where new letters are kept; null if nowhere
+     */
+    public record Page(
+            List<Letter> letters, long total, @Nullable String next, @Nullable String stream) {}
+
+    /**
+     * What a redrive or a discard did.
+     *
+     * @param unknown the identifiers of the request that awaited no decision
+     */
+    public record Decided(long count, long remaining, List<String> unknown) {}
+
+    private record Place(String stream, int partition) implements Comparable<Place> {
+        @Override
+        public int compareTo(Place other) {
+            return Comparator.comparing(Place::stream)
+                    .thenComparingInt(Place::partition)
+                    .compare(this, other);
+        }
+
+        String id(long offset) {
+            return StoredDeadLetter.id(stream, partition, offset);
+        }
+    }
+
+    private record Id(Place place, long offset) {}
+
+    DeadLetterService(Streams streams) {
+        this.streams = streams;
+    }
+
+    /** Of the whole cluster. */
+    public Counts counts() {
+        List<Result.Request<List<DeadLetterReply>>> requests = new ArrayList<>();
+        for (Place place : places(topics())) {
+            requests.add(
+                    then ->
+                            streams.deadLetters(
+                                    place.stream(),
+                                    place.partition(),
+                                    DeadLetterRequest.COUNT,
+                                    then.after(reply -> then.done(List.of(reply)))));
+        }
+        return sum(requests);
+    }
+
+    /** Of the partitions that this node leads, so that metrics add up over a cluster. */
+    public Counts localCounts() {
+        List<Result.Request<List<DeadLetterReply>>> requests = new ArrayList<>();
+        places(topics()).stream()
+                .map(Place::stream)
+                .distinct()
+                .forEach(name -> requests.add(then -> streams.localDeadLetters(name, then)));
+        return sum(requests);
+    }
+
+    private static Counts sum(List<Result.Request<List<DeadLetterReply>>> requests) {
+        Map<String, Long> byGroup = new TreeMap<>();
+        boolean complete = true;
+        for (Result<List<DeadLetterReply>> pending :
+                requests.stream().map(Result::start).toList()) {
+            try {
+                for (DeadLetterReply reply : pending.await()) {
+                    reply.counts()
+                            .forEach((group, count) -> byGroup.merge(group, count, Long::sum));
+                    complete &= reply.unscanned() == 0;
+                }
+            } catch (StreamException e) {
+                complete = false;
+            }
+        }
+        return new Counts(byGroup, complete);
+    }
+
+    /** Up to {@code limit} letters after the one with this identifier; fewer if they are large. */
+    public Page list(SubscriptionFilter group, @Nullable String after, int limit)
+            throws StreamException {
+        Id last = after == null ? null : parse("cursor", after);
+        List<Letter> letters = new ArrayList<>();
+        long total = 0;
+        long bytes = 0;
+        boolean more = false;
+        for (Place place : places(group)) {
+            int order = last == null ? 1 : place.compareTo(last.place());
+            long from = last != null && order == 0 ? last.offset() + 1 : 0;
+            DeadLetterReply reply;
+            do {
+                int wanted = order < 0 || more ? 0 : limit + 1 - letters.size();
+                reply =
+                        ask(
+                                place,
+                                new DeadLetterRequest(
+                                        Action.LIST, group.toString(), List.of(), from, wanted));
+                for (StreamRecord record : reply.listed()) {
+                    more |= letters.size() == limit || bytes >= MAX_PAGE_BYTES;
+                    letters.addAll(more ? List.of() : List.of(letter(place, record)));
+                    bytes += record.size();
+                    from = record.offset() + 1;
+                }
+            } while (!more && !reply.listed().isEmpty());
+            total += reply.count(group.toString());
+        }
+        TopicName topic = topicOf(group);
+        return new Page(
+                letters,
+                total,
+                more ? letters.getLast().id() : null,
+                topic == null
+                        ? null
+                        : streams.catalog()
+                                .capturing(topic)
+                                .map(StreamDefinition::name)
+                                .orElse(null));
+    }
+
+    private static Letter letter(Place place, StreamRecord record) {
+        return new Letter(
+                place.id(record.offset()), Objects.requireNonNull(StoredDeadLetter.of(record)));
+    }
+
+    /** Gives letters back to the group alone: these, or up to {@code limit} of all if null. */
+    public Decided redrive(SubscriptionFilter group, @Nullable List<String> ids, int limit)
+            throws StreamException {
+        return decide(Action.REDRIVE, group, ids, limit);
+    }
+
+    /** Gives letters up for good; they stay in their stream until its retention removes them. */
+    public Decided discard(SubscriptionFilter group, @Nullable List<String> ids, int limit)
+            throws StreamException {
+        return decide(Action.DISCARD, group, ids, limit);
+    }
+
+    private Decided decide(
+            Action action, SubscriptionFilter group, @Nullable List<String> ids, int limit)
+            throws StreamException {
+        Map<Place, Set<Long>> selected = new TreeMap<>();
+        for (String text : ids == null ? List.<String>of() : ids) {
+            Id id = parse("ids", text);
+            selected.computeIfAbsent(id.place(), _ -> new LinkedHashSet<>()).add(id.offset());
+        }
+        long begun = System.nanoTime();
+        long count = 0;
+        long remaining = 0;
+        for (Place place : places(group)) {
+            Set<Long> offsets = selected.getOrDefault(place, new HashSet<>());
+            DeadLetterReply reply;
+            do {
+                long left = System.nanoTime() - begun > WORK_NANOS ? 0 : limit - count;
+                reply =
+                        ask(
+                                place,
+                                new DeadLetterRequest(
+                                        action,
+                                        group.toString(),
+                                        List.copyOf(offsets),
+                                        0,
+                                        ids == null ? (int) left : offsets.size()));
+                reply.decided().forEach(offsets::remove);
+                count += reply.decided().size();
+            } while (!offsets.isEmpty() && (!reply.decided().isEmpty() || reply.unscanned() > 0));
+            remaining += reply.count(group.toString());
+        }
+        List<String> unknown = new ArrayList<>();
+        selected.forEach((place, offsets) -> offsets.forEach(each -> unknown.add(place.id(each))));
+        if (count == 0 && !unknown.isEmpty()) {
+            throw StreamException.notFound(
+                    "%s has no dead letter %s that awaits a decision"
+                            .formatted(group, unknown.getFirst()));
+        }
+        return new Decided(count, remaining, unknown);
+    }
+
+    /** Creates a stream for the group's dead-letter topic, unless one captures it. */
+    public StreamDefinition keep(SubscriptionFilter group) throws StreamException {
+        TopicName topic = topicOf(group);
+        if (topic == null) {
+            throw StreamException.conflict(group + " has no dead-letter-topic; set one first");
+        }
+        if (group.filter().matches(topic)) {
+            throw StreamException.conflict(
+                    "the dead-letter-topic %s is among the topics of %s; choose another"
+                            .formatted(topic, group));
+        }
+        return keep(String.valueOf(group.shareName()), topic);
+    }
+
+    /** The same for a topic; a new stream is named after the share. */
+    public StreamDefinition keep(String share, TopicName topic) throws StreamException {
+        if (streams.catalog().capturing(topic).isEmpty()) {
+            Result.<Catalog>of(
+                    then -> streams.change(current -> current.withDeadLetters(share, topic), then));
+            LOG.info("Created a stream for the dead letters on {}", topic);
+        }
+        return streams.catalog()
+                .capturing(topic)
+                .orElseThrow(
+                        () ->
+                                StreamException.notFound(
+                                        "the stream for " + topic + " has been deleted"));
+    }
+
+    private DeadLetterReply ask(Place place, DeadLetterRequest request) throws StreamException {
+        return Result.of(
+                then -> streams.deadLetters(place.stream(), place.partition(), request, then));
+    }
+
+    private static Id parse(String field, String text) throws StreamException {
+        Matcher id = ID.matcher(text.strip());
+        if (!id.matches()) {
+            throw StreamException.invalid(
+                    "%s: \"%.100s\" is not the id of a dead letter, such as orders-dead:0:17"
+                            .formatted(field, text));
+        }
+        return new Id(
+                new Place(id.group(1), Integer.parseInt(id.group(2))), Long.parseLong(id.group(3)));
+    }
+
+    private @Nullable TopicName topicOf(SubscriptionFilter group) {
+        Optional<SubscriptionDefinition> durable =
+                streams.catalog().serving(group).flatMap(each -> each.subscription(group));
+        return durable.isPresent()
+                ? durable.get().policy().deadLetterTopic()
+                : streams.host().routes().settingsOf(group).retry().deadLetterTopic();
+    }
+
+    /** The dead-letter topics of all durable groups, and of the plain ones that have members. */
+    private Set<TopicName> topics() {
+        Set<TopicName> topics = new HashSet<>();
+        List<StreamDefinition> all = streams.catalog().streams();
+        if (!all.isEmpty()) {
+            all.forEach(each -> topics.addAll(Catalog.deadLetterTopics(each)));
+            streams.host()
+                    .routes()
+                    .forEachGroup(
+                            group ->
+                                    Optional.ofNullable(group.settings().retry().deadLetterTopic())
+                                            .ifPresent(topics::add));
+        }
+        return topics;
+    }
+
+    private List<Place> places(SubscriptionFilter group) {
+        Set<TopicName> topics = topics();
+        Optional.ofNullable(topicOf(group)).ifPresent(topics::add);
+        return places(topics);
+    }
+
+    /** Sorted. */
+    private List<Place> places(Set<TopicName> topics) {
+        List<Place> places = new ArrayList<>();
+        for (StreamDefinition stream : streams.catalog().streams()) {
+            if (stream.key().equals(CREATED_KEY) || topics.stream().anyMatch(stream::captures)) {
+                stream.indexes().forEach(each -> places.add(new Place(stream.name(), each)));
+            }
+        }
+        return places;
+    }
+}

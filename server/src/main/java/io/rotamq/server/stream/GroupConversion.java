@@ -1,0 +1,178 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.text.Tokens;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Internal. Plans how a plain group becomes durable: in which stream, and with which options. */
+public final class GroupConversion {
+    private static final List<String> STREAM_OPTIONS = List.of("partitions", "key", "retention");
+
+    private final SubscriptionFilter group;
+    private final GroupSettings settings;
+    private final Map<String, @Nullable Object> streamOptions = new LinkedHashMap<>();
+    private final Map<String, @Nullable Object> subscriptionOptions = new LinkedHashMap<>();
+    private @Nullable String streamName;
+    private boolean dryRun;
+
+    /**
+     * What was done, or would be.
+     *
+     * @param warnings how the group will behave differently, each with its fix
+     */
+    public record Outcome(
+            StreamDefinition stream,
+            SubscriptionDefinition subscription,
+            boolean streamCreated,
+            boolean dryRun,
+            List<String> warnings) {}
+
+    GroupConversion(SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+            throws StreamException {
+        this.group = group;
+        this.settings = settings;
+        for (Map.Entry<?, ?> each : request.entrySet()) {
+            if (each.getValue() != null) {
+                take(String.valueOf(each.getKey()), each.getValue());
+            }
+        }
+    }
+
+    private void take(String key, Object value) throws StreamException {
+        if (key.equals("stream")) {
+            streamName = value.toString().strip();
+        } else if (key.equals("dry-run")) {
+            dryRun =
+                    Tokens.bool(value.toString())
+                            .orElseThrow(
+                                    () ->
+                                            StreamException.invalid(
+                                                    "dry-run: allowed: true or false"));
+        } else if (List.of("share", "filter", "start").contains(key)) {
+            throw StreamException.invalid(
+                    key + ": cannot be given; the group keeps its name, and goes on where it is");
+        } else if (STREAM_OPTIONS.contains(key.split("\\.", 2)[0])) {
+            streamOptions.put(key, value);
+        } else {
+            subscriptionOptions.put(key, value);
+        }
+    }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** The stream with the group as its subscription. */
+    Outcome plan(Catalog catalog) throws StreamException {
+        Optional<StreamDefinition> serving = catalog.serving(group);
+        if (serving.isPresent()) {
+            throw StreamException.conflict(
+                    group + " is durable already, in stream " + serving.get().name());
+        }
+        if (settings.delivery().paused()) {
+            throw StreamException.conflict(
+                    group
+                            + " is paused, so its members cannot finish its backlog; resume it"
+                            + " first");
+        }
+        Optional<StreamDefinition> covering = catalog.covering(group.filter());
+        StreamDefinition stream =
+                covering.isPresent() ? checkExisting(covering.get()) : newStream(catalog);
+        Map<String, Object> options = new LinkedHashMap<>(StreamOptions.describe(settings));
+        options.put("share", String.valueOf(group.shareName()));
+        options.put("filter", group.filter().toString());
+        options.put("type", Equivalence.typeOf(settings.choice().strategy()).label());
+        // What an existing stream holds, the group has had live.
+        options.put("start", covering.isPresent() ? "latest" : "earliest");
+        SubscriptionDefinition subscription =
+                StreamOptions.subscription(
+                        options, SubscriptionPatch.normalize(subscriptionOptions, stream));
+        String disorder = Equivalence.lostOrder(settings.choice(), stream);
+        if (disorder != null
+                && !subscriptionOptions.containsKey("type")
+                && !subscriptionOptions.containsKey("strategy")
+                && streamOptions.keySet().stream()
+                        .noneMatch(List.of("key", "partitions")::contains)) {
+            throw StreamException.conflict(disorder + "; give a type to accept that");
+        }
+        return new Outcome(
+                stream.with(subscription),
+                subscription,
+                covering.isEmpty(),
+                dryRun,
+                warnings(stream, subscription, disorder));
+    }
+
+    private StreamDefinition checkExisting(StreamDefinition stream) throws StreamException {
+        if (streamName != null && !streamName.equals(stream.name())) {
+            throw StreamException.conflict(
+                    "stream: %s captures these topics already, and a topic belongs to one stream"
+                            .formatted(stream.name()));
+        }
+        StreamDefinition asked =
+                StreamOptions.stream(StreamOptions.describe(stream), streamOptions);
+        if (!StreamOptions.describe(asked).equals(StreamOptions.describe(stream))) {
+            throw StreamException.conflict(
+                    "%s: stream %s captures these topics already, with other options; leave them out"
+                            .formatted(String.join(", ", streamOptions.keySet()), stream.name()));
+        }
+        return stream;
+    }
+
+    private StreamDefinition newStream(Catalog catalog) throws StreamException {
+        String name =
+                streamName == null
+                        ? catalog.freeName(String.valueOf(group.shareName()), "")
+                        : streamName;
+        if (catalog.find(name).isPresent()) {
+            throw StreamException.conflict(
+                    "stream: %s does not capture all of %s; add that to its topics first, or give another name"
+                            .formatted(name, group.filter()));
+        }
+        Map<String, Object> options = new LinkedHashMap<>();
+        options.put("name", name);
+        options.put("topics", List.of(group.filter().toString()));
+        options.put(
+                "key",
+                StreamOptions.describe(
+                        Equivalence.keyOf(settings.choice()).orElse(RoutingKey.BY_CLIENT_ID)));
+        return StreamOptions.stream(options, streamOptions);
+    }
+
+    private List<String> warnings(
+            StreamDefinition stream,
+            SubscriptionDefinition subscription,
+            @Nullable String disorder) {
+        List<String> warnings = new ArrayList<>();
+        GroupSettings.StrategyName strategy = settings.choice().strategy();
+        if (disorder != null) {
+            warnings.add(disorder);
+        }
+        if (subscription.type() == SubscriptionType.KEY_SHARED
+                && strategy != GroupSettings.StrategyName.KEY_SHARED) {
+            warnings.add(
+                    "key_shared sends one message per key at a time, and refuses new subscriptions"
+                            + " at QoS 0");
+        }
+        if (stream.retention().equals(Retention.FOREVER)) {
+            warnings.add(
+                    "stream %1$s keeps every message until the disk is full; set a limit: rotamq streams update %1$s --max-age 7d"
+                            .formatted(stream.name()));
+        }
+        return warnings;
+    }
+}
