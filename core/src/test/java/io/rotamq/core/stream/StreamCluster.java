@@ -195,7 +195,7 @@ final class StreamCluster extends StreamWorld {
         throw new AssertionError("the cluster does not come to rest");
     }
 
-    private void fillVacancies() {
+    void fillVacancies() {
         for (int slot = 0; slot < NAMES.size(); slot++) {
             if (slots.leader(slot) == null && slots.hasStarted(NAMES.get(slot))) {
                 slots.elect(slot, NAMES.get(slot));

@@ -168,6 +168,11 @@ public final class GroupConversion {
                     "key_shared sends one message per key at a time, and refuses new subscriptions"
                             + " at QoS 0");
         }
+        if (settings.offlineMembers() == GroupSettings.OfflineMembers.KEEP) {
+            warnings.add(
+                    "offline-members: keep ends; what an offline member has been given stays with"
+                            + " it, and later messages go to the others");
+        }
         if (stream.retention().equals(Retention.FOREVER)) {
             warnings.add(
                     "stream %1$s keeps every message until the disk is full; set a limit: rotamq streams update %1$s --max-age 7d"

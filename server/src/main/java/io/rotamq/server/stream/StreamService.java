@@ -1,5 +1,7 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
@@ -10,6 +12,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -73,6 +76,7 @@ public final class StreamService {
                 new GroupConversion(group, streams.host().routes().settingsOf(group), request);
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
+        checkMembers(plan.subscription());
         if (conversion.isDryRun()) {
             before.with(plan.stream()).resolve(before, () -> 0);
             return plan;
@@ -198,10 +202,12 @@ public final class StreamService {
         change(
                 current -> {
                     StreamDefinition stream = current.get(name);
-                    return current.with(
-                            stream.with(
-                                    SubscriptionPatch.apply(
-                                            subscription(current, name, group), stream, request)));
+                    SubscriptionDefinition old = subscription(current, name, group);
+                    SubscriptionDefinition next = SubscriptionPatch.apply(old, stream, request);
+                    if (next.type() != old.type()) {
+                        checkMembers(next);
+                    }
+                    return current.with(stream.with(next));
                 });
         return status(name, group);
     }
@@ -238,6 +244,22 @@ public final class StreamService {
     public Redrive.Result redrive(String name, SubscriptionFilter group, int limit)
             throws StreamException {
         return Result.of(then -> streams.redrive(name, group, limit, then));
+    }
+
+    /** Such a member would work without order now, and be refused when it next subscribes. */
+    private void checkMembers(SubscriptionDefinition next) throws StreamException {
+        Group group = streams.host().routes().group(next.share(), next.filter());
+        Roster roster =
+                group == null || next.type() != SubscriptionType.KEY_SHARED
+                        ? Roster.EMPTY
+                        : group.roster();
+        for (int i = 0; i < roster.size(); i++) {
+            if (roster.member(i).grant().qos() == 0) {
+                throw StreamException.conflict(
+                        "type: key_shared keeps order by acknowledgements, but %s has subscribed with QoS 0"
+                                .formatted(roster.member(i).recipient().clientId()));
+            }
+        }
     }
 
     private void change(Streams.Change change) throws StreamException {
