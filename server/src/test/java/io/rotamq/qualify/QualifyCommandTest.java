@@ -7,6 +7,7 @@ import io.rotamq.clients.Certificate;
 import io.rotamq.testkit.Guard;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.worker.testkit.Mosquitto;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +43,9 @@ class QualifyCommandTest {
             assertThat(run.err()).isEmpty();
             assertThat(run.out())
                     .contains(
-                            "[ 1/26] selection", "conforms: 17, permitted choice: 9, violates: 0");
+                            "[ 1/26] selection",
+                            "conforms: 15, permitted choice: 9, violates: 0",
+                            "not counted: 2 of the worker library's gate");
             assertThat(run.finding("order-with-gate", "observed")).startsWith("0 of 12");
             assertThat(run.finding("missing-predecessor", "observed"))
                     .contains("A1, B1, B2 during the gap, and A2, A3 once");
@@ -77,6 +80,32 @@ class QualifyCommandTest {
             RawClient observer = broker.v5();
             observer.subscribe("#", 0);
             assertThat(observer.poll(Duration.ofMillis(250))).as("a retained message").isNull();
+        }
+    }
+
+    @Test
+    void risksStandOutAndTheGatesChecksAreCountedApart() throws IOException {
+        try (Mosquitto mosquitto = new Mosquitto(directory)) {
+            QualifyRun run =
+                    QualifyRun.against(
+                            mosquitto.port,
+                            directory,
+                            "--timeout=2s",
+                            "--check=session-end,offline-member,overlap-equal,order-with-gate");
+
+            assertThat(run.status()).isZero();
+            assertThat(run.out())
+                    .contains(
+                            "permitted choice, RISK OF LOSS: The record was lost",
+                            "gate works: 0 of 12",
+                            "\npermitted choice: 3, violates: 0; risks: 2; not counted: 1 of",
+                            "Risk of delay (offline-member)");
+            assertThat(
+                            Stream.of("session-end", "offline-member", "overlap-equal")
+                                    .map(id -> run.finding(id, "risk")))
+                    .containsExactly("loss", "delay", "");
+            assertThat(run.finding("session-end", "verdict")).isEqualTo("permitted choice");
+            assertThat(run.file("report.html")).contains("href=\"#session-end\">Risk of loss</a>");
         }
     }
 

@@ -247,15 +247,17 @@ final class GroupChecks {
         Expectations.deliveredOnce(scenario, events, both);
         if (stalled) {
             return Finding.choice(
-                    "Records stalled until the next publish, even after the member was no longer %s."
-                            .formatted(state));
+                            "Records stalled until the next publish, even after the member was no longer %s."
+                                    .formatted(state))
+                    .withRiskIf(true, "delay");
         }
         return Finding.choice(
-                waiting == 0
-                        ? "The %s member was skipped: the other received all %d records."
-                                .formatted(state, events.size())
-                        : "%d of %d records waited for the %s member while the other was idle."
-                                .formatted(waiting, events.size(), state));
+                        waiting == 0
+                                ? "The %s member was skipped: the other received all %d records."
+                                        .formatted(state, events.size())
+                                : "%d of %d records waited for the %s member while the other was idle."
+                                        .formatted(waiting, events.size(), state))
+                .withRiskIf(waiting > 0, "delay");
     }
 
     private static List<Client> receiversOfRound(Scenario scenario, List<Client> members) {

@@ -31,12 +31,14 @@ final class OrderChecks {
                     new Check(
                             "order-with-gate",
                             "One slow and two fast workers commit through the ordering gate.",
-                            OrderChecks::withGate),
+                            OrderChecks::withGate,
+                            true),
                     new Check(
                             "missing-predecessor",
                             "A2 is published only after A3, B1 and B2 have reached workers that"
                                     + " commit through the gate.",
-                            OrderChecks::missingPredecessor));
+                            OrderChecks::missingPredecessor,
+                            true));
 
     /** Two devices over three workers, so that a rotation spreads each device over all of them. */
     private static final String RECORDS = "AB".repeat(6);
@@ -66,7 +68,8 @@ final class OrderChecks {
                     "The non-shared subscriber received %s after a later record of the same topic."
                             .formatted(late.getFirst()));
         }
-        return Finding.choice(describe(committed) + " MQTT promises no order across members.");
+        return Finding.choice(describe(committed) + " MQTT promises no order across members.")
+                .withRiskIf(!overtaken(committed).isEmpty(), "reordering");
     }
 
     private static Finding withGate(Scenario scenario) {

@@ -103,7 +103,7 @@ public final class QualifyCommand implements Callable<Integer> {
                                         results.size(),
                                         checks.size(),
                                         check.id(),
-                                        result.finding().heading(),
+                                        result.heading(),
                                         result.finding().observed()));
                 result.cleanupFailures().forEach(failure -> warn("could not remove " + failure));
             }
@@ -119,6 +119,15 @@ public final class QualifyCommand implements Callable<Integer> {
                         capabilities,
                         results);
         print(report.summary());
+        report.risks()
+                .forEach(
+                        risk ->
+                                print(
+                                        "  Risk of %s (%s): %s"
+                                                .formatted(
+                                                        risk.finding().risk(),
+                                                        risk.id(),
+                                                        risk.finding().observed())));
         log.write(directory);
         print("Report: " + ReportFiles.write(report, directory));
         if (report.count(Verdict.VIOLATES) > 0) {

@@ -78,11 +78,15 @@ final class RedeliveryChecks {
         }
         String moved = resent ? "went to w2 and was also resent to w1" : "went to w2";
         return Finding.choice(
-                "The record %s. Deliveries: %d; commits through the gate: %d."
-                        .formatted(
-                                received(second, held) ? moved : "waited for w1 to reconnect",
-                                Expectations.copies(held.event(), List.of(first, second)).size(),
-                                effects.committed().size()));
+                        "The record %s. Deliveries: %d; commits through the gate: %d."
+                                .formatted(
+                                        received(second, held)
+                                                ? moved
+                                                : "waited for w1 to reconnect",
+                                        Expectations.copies(held.event(), List.of(first, second))
+                                                .size(),
+                                        effects.committed().size()))
+                .withRiskIf(!received(second, held), "delay");
     }
 
     private static Finding sessionEnd(Scenario scenario) {
@@ -95,8 +99,9 @@ final class RedeliveryChecks {
         return moved
                 ? Finding.conforms("The record went to the other member.")
                 : Finding.choice(
-                        "The record was lost. §4.8.2 recommends sending it to another member, but"
-                                + " does not require it.");
+                                "The record was lost. §4.8.2 recommends sending it to another"
+                                        + " member, but does not require it.")
+                        .withRiskIf(true, "loss");
     }
 
     private static Finding qos1Reconnect(Scenario scenario) {

@@ -8,5 +8,11 @@ import java.util.function.Function;
  *
  * @param id names the check on the command line and in reports, and is a level of its topics
  * @param method what it does, for the report
+ * @param ofGate whether a pass is the merit of the worker library's gate and not of the broker
  */
-public record Check(String id, String method, Function<Scenario, Finding> body) {}
+public record Check(String id, String method, Function<Scenario, Finding> body, boolean ofGate) {
+    /** A check of the broker. */
+    public Check(String id, String method, Function<Scenario, Finding> body) {
+        this(id, method, body, false);
+    }
+}

@@ -6,6 +6,7 @@ import io.rotamq.tools.qualify.report.CheckResult;
 import io.rotamq.tools.qualify.report.ClientEvent;
 import io.rotamq.tools.qualify.report.Finding;
 import io.rotamq.tools.qualify.report.PacketLog;
+import io.rotamq.tools.qualify.report.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -206,6 +207,7 @@ public final class Scenario {
                 id,
                 check.method(),
                 finding,
+                check.ofGate() && finding.verdict() == Verdict.CONFORMS,
                 published,
                 deliveries.stream().map(Delivery::trace).toList(),
                 events,
