@@ -10,6 +10,8 @@ import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedStreamsTable;
+import io.rotamq.bench.table.stream.RunnerTable;
+import io.rotamq.bench.table.stream.SettlementTable;
 import io.rotamq.bench.table.stream.StreamsTable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,6 +32,8 @@ final class Tables implements Iterable<String> {
         tables.put("recovery", new RecoveryTable());
         tables.put("streams", new StreamsTable());
         tables.put("backlog", new BacklogTable());
+        tables.put("settlement", new SettlementTable());
+        tables.put("runner", new RunnerTable());
         tables.put("cluster", new ClusterTable());
         tables.put("node-failure", new NodeFailureTable());
         tables.put("subscriptions", new SubscriptionsTable());

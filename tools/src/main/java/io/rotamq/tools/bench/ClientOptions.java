@@ -3,6 +3,7 @@ package io.rotamq.tools.bench;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.rotamq.tools.bench.load.ClientSettings;
 import io.rotamq.tools.client.Names;
+import io.rotamq.tools.client.OptionValues;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.rotamq.tools.bench;
 import io.rotamq.tools.bench.load.ConnectionRun;
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.Result;
+import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,6 +2,7 @@ package io.rotamq.tools.bench;
 
 import io.rotamq.tools.bench.load.Workload;
 import io.rotamq.tools.client.Names;
+import io.rotamq.tools.client.OptionValues;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,6 +1,7 @@
 package io.rotamq.tools.bench;
 
 import io.rotamq.tools.bench.load.Workload;
+import io.rotamq.tools.client.OptionValues;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

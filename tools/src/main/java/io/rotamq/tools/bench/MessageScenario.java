@@ -7,6 +7,7 @@ import io.rotamq.tools.bench.load.Workload;
 import io.rotamq.tools.bench.report.Result;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Names;
+import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +155,8 @@ abstract class MessageScenario extends Scenario {
                 persistent || backlog && streamType == null,
                 backlog,
                 maxDelay,
-                streamType);
+                streamType,
+                false);
     }
 
     private List<Endpoint> nodes(List<String> addresses) {

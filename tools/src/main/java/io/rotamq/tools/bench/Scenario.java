@@ -8,6 +8,7 @@ import io.rotamq.tools.bench.report.Result;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.EndpointOptions;
 import io.rotamq.tools.client.GracefulStop;
+import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.client.Terminal;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,7 @@
 package io.rotamq.tools.bench;
 
 import io.rotamq.tools.bench.load.Workload;
+import io.rotamq.tools.client.OptionValues;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -23,6 +24,12 @@ final class StreamScenario extends GroupScenario {
                             + " order.")
     private String type = "shared";
 
+    @Option(
+            names = "--settle",
+            paramLabel = "HOW",
+            description = "puback (default), or explicit: also publish 'done' for each message.")
+    private String settle = "puback";
+
     StreamScenario() {
         super(0);
     }
@@ -36,9 +43,13 @@ final class StreamScenario extends GroupScenario {
         OptionValues.require(
                 !name.equals("exclusive") || subscribers() == 1,
                 "--type exclusive needs --subscribers 1");
+        String how = settle.strip().toLowerCase(Locale.ROOT);
+        OptionValues.require(
+                how.matches("puback|explicit"),
+                "--settle must be puback or explicit, not '" + settle + "'");
         return combine(
                 keyedTopics(keys),
                 shareGroups(!name.equals("shared")),
-                behaviour(persistent, Duration.ZERO, name));
+                behaviour(persistent, Duration.ZERO, name).settling(how.equals("explicit")));
     }
 }

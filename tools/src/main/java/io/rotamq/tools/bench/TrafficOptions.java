@@ -1,6 +1,7 @@
 package io.rotamq.tools.bench;
 
 import io.rotamq.tools.bench.load.Traffic;
+import io.rotamq.tools.client.OptionValues;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One network connection that sends and receives MQTT packets and answers none by itself. Its
- * methods may be called from any thread but its event loop, on which the listener runs.
+ * methods may be called from any thread, except {@code open} from the event loop, on which the
+ * listener runs.
  */
 public final class Connection {
     private static final int MAX_PACKET_BYTES = 64 * 1024;
@@ -51,6 +52,13 @@ public final class Connection {
      */
     public static Connection open(EventLoopGroup loop, Endpoint endpoint, Listener listener)
             throws IOException {
+        return open(loop, endpoint, MAX_PACKET_BYTES, listener);
+    }
+
+    /** Internal. The same with another limit on the size of received packets. */
+    public static Connection open(
+            EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
+            throws IOException {
         BrokerAddress address = endpoint.address();
         ChannelInitializer<Channel> pipeline =
                 new ChannelInitializer<>() {
@@ -67,7 +75,7 @@ public final class Connection {
                         }
                         channel.pipeline()
                                 .addLast(
-                                        new MqttDecoder(MAX_PACKET_BYTES),
+                                        new MqttDecoder(maxPacketBytes),
                                         MqttEncoder.INSTANCE,
                                         new Inbound(listener));
                     }
@@ -91,6 +99,21 @@ public final class Connection {
     /** Sends a packet without waiting. */
     public void send(MqttMessage packet) {
         channel.writeAndFlush(packet);
+    }
+
+    /** Internal. Queues a packet until the next {@link #flush} or {@link #send}. */
+    public void write(MqttMessage packet) {
+        channel.write(packet);
+    }
+
+    /** Internal. Sends the queued packets. */
+    public void flush() {
+        channel.flush();
+    }
+
+    /** Internal. Stops or resumes reading, so that TCP slows the broker down. */
+    public void setReading(boolean reading) {
+        channel.config().setAutoRead(reading);
     }
 
     /** Closes the socket without a DISCONNECT. */

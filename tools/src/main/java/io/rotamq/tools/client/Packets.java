@@ -11,6 +11,8 @@ import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
+import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
@@ -20,9 +22,12 @@ import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the MQTT 5 packets that a client sends, and reads fields that Netty nests deeply. */
 public final class Packets {
@@ -41,6 +46,23 @@ public final class Packets {
             boolean cleanStart,
             int sessionExpirySeconds,
             int receiveMaximum) {
+        return connect(
+                endpoint,
+                clientId,
+                cleanStart,
+                sessionExpirySeconds,
+                receiveMaximum,
+                KEEP_ALIVE_SECONDS);
+    }
+
+    /** Internal. The same with another Keep Alive. */
+    public static MqttMessage connect(
+            Endpoint endpoint,
+            String clientId,
+            boolean cleanStart,
+            int sessionExpirySeconds,
+            int receiveMaximum,
+            int keepAliveSeconds) {
         MqttProperties properties =
                 optional(MqttProperties.SESSION_EXPIRY_INTERVAL, sessionExpirySeconds);
         properties.add(new IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, receiveMaximum));
@@ -48,7 +70,7 @@ public final class Packets {
                 .protocolVersion(MqttVersion.MQTT_5)
                 .clientId(clientId)
                 .cleanSession(cleanStart)
-                .keepAlive(KEEP_ALIVE_SECONDS)
+                .keepAlive(keepAliveSeconds)
                 .properties(properties)
                 .username(endpoint.username())
                 .password(endpoint.password())
@@ -162,6 +184,24 @@ public final class Packets {
         return properties(packet).getProperty(id) instanceof IntegerProperty found
                 ? found.value()
                 : absent;
+    }
+
+    /** Internal. The value of a text property, or null. */
+    public static @Nullable String text(MqttMessage packet, int id) {
+        return properties(packet).getProperty(id) instanceof StringProperty found
+                ? found.value()
+                : null;
+    }
+
+    /** Internal. The last value of each user property, in the order of those last occurrences. */
+    public static SequencedMap<String, String> userProperties(MqttMessage packet) {
+        SequencedMap<String, String> values = new LinkedHashMap<>();
+        for (MqttProperties.MqttProperty<?> property :
+                properties(packet).getProperties(MqttProperties.USER_PROPERTY)) {
+            StringPair pair = (StringPair) property.value();
+            values.putLast(pair.key, pair.value);
+        }
+        return values;
     }
 
     /** The Subscription Identifiers in wire order, repeats included. */

@@ -15,6 +15,11 @@ final class GroupTracker {
      */
     private final int[][] highest;
 
+    /** When each key's latest message was completed; empty if the group need not keep order. */
+    private final long[] completedAt;
+
+    private long overlapping;
+
     GroupTracker(
             int runId, Workload.Publishers publishers, Workload.Group group, Counters counters) {
         this.runId = runId;
@@ -25,13 +30,14 @@ final class GroupTracker {
         highest =
                 new int[group.ordered() ? 1 : group.filters().size()]
                         [publishers.count() * topicsEach];
+        completedAt = new long[group.ordered() ? publishers.count() * topicsEach : 0];
     }
 
     boolean isOfThisRun(int id, int publisher, int sequence) {
         return id == runId && publisher >= 0 && publisher < seen.length && sequence >= 0;
     }
 
-    void completed(int member, int publisher, int sequence) {
+    void completed(int member, int publisher, int sequence, long sentAt, long now) {
         if (seen[publisher].get(sequence)) {
             counters.duplicates++;
             return;
@@ -40,11 +46,20 @@ final class GroupTracker {
         counters.delivered++;
         int[] byKey = highest[highest.length == 1 ? 0 : member];
         int key = publisher * topicsEach + sequence % topicsEach;
+        if (completedAt.length > 0) {
+            overlapping += completedAt[key] != 0 && sentAt - completedAt[key] < 0 ? 1 : 0;
+            completedAt[key] = now;
+        }
         if (sequence < byKey[key]) {
             counters.outOfOrder++;
         } else {
             byKey[key] = sequence;
         }
+    }
+
+    /** Messages sent while an earlier one of their key was unfinished. Only they can overtake. */
+    long overlapping() {
+        return overlapping;
     }
 
     long missing(int publisher, BitSet accepted) {

@@ -109,10 +109,15 @@ class LoadClient implements FrameDecoder.Receiver {
 
     /** Buffers an acknowledgement until the end of the read. */
     final void reply(int type, int packetId) {
+        replies().writeInt(type << 24 | 2 << 16 | packetId);
+    }
+
+    /** The buffer of packets that are sent at the end of the read. */
+    final ByteBuf replies() {
         if (replies == null) {
             replies = channel().alloc().ioBuffer(512);
         }
-        replies.writeInt(type << 24 | 2 << 16 | packetId);
+        return replies;
     }
 
     final void flushReplies() {

@@ -74,6 +74,7 @@ public final class MessageRun implements AutoCloseable {
         if (measurement.throughput().publishedPerSecond() < 0.95 * workload.traffic().rate()) {
             warnings.add("the requested rate was not reached");
         }
+        warnIfOrderWasNotTested(counts);
         return new MessageResult(
                 measurement.throughput(),
                 timeline.latency(),
@@ -88,6 +89,18 @@ public final class MessageRun implements AutoCloseable {
     @Override
     public void close() {
         loops.close();
+    }
+
+    /** A few overlaps, as in a stall at the start, are too few for an overtaking to be likely. */
+    private void warnIfOrderWasNotTested(Counts counts) {
+        long overlapping = trackers.stream().mapToLong(GroupTracker::overlapping).sum();
+        if (workload.groups().getFirst().ordered()
+                && counts.outOfOrder() == 0
+                && overlapping < Math.max(20, counts.delivered() / 100)) {
+            warnings.add(
+                    "this load could not show reordering: only %d of %d messages were sent while an earlier one of their key was unfinished; raise --rate or lower --keys"
+                            .formatted(overlapping, counts.delivered()));
+        }
     }
 
     private void createClients() {

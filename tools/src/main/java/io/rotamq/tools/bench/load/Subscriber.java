@@ -3,6 +3,8 @@ package io.rotamq.tools.bench.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
@@ -21,6 +23,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Receives and acknowledges messages. With a processing time, it works on one at a time. */
 final class Subscriber extends LoadClient {
+    private static final ByteBuf SETTLE_PROPERTY =
+            Unpooled.wrappedBuffer("rotamq-settle".getBytes(UTF_8));
+    private static final byte[] DONE = "done".getBytes(UTF_8);
+
     private final GroupTracker tracker;
     private final int member;
     private final String filter;
@@ -115,6 +121,9 @@ final class Subscriber extends LoadClient {
             warnUnlessFromStream(
                     in.toString(in.readerIndex() - propertyBytes, propertyBytes, UTF_8));
         }
+        if (behaviour.explicit()) {
+            settle(in, propertyBytes);
+        }
         if (payloadBytes != traffic.size() || !process(qos, packetId, in)) {
             loop.counters.foreign++;
             acknowledge(qos, packetId);
@@ -130,11 +139,17 @@ final class Subscriber extends LoadClient {
             return false;
         }
         received++;
-        Latency.record(loop.latency, readAt - payload.readLong());
+        long sentAt = payload.readLong();
+        Latency.record(loop.latency, readAt - sentAt);
         if (maxDelayNanos == 0) {
-            complete(qos, packetId, publisher, sequence);
+            tracker.completed(member, publisher, sequence, sentAt, readAt);
+            acknowledge(qos, packetId);
         } else {
-            processing.add(() -> complete(qos, packetId, publisher, sequence));
+            processing.add(
+                    () -> {
+                        tracker.completed(member, publisher, sequence, sentAt, System.nanoTime());
+                        acknowledge(qos, packetId);
+                    });
             if (processing.size() == 1) {
                 processNext();
             }
@@ -157,9 +172,28 @@ final class Subscriber extends LoadClient {
                 TimeUnit.NANOSECONDS);
     }
 
-    private void complete(int qos, int packetId, int publisher, int sequence) {
-        tracker.completed(member, publisher, sequence);
-        acknowledge(qos, packetId);
+    /** Publishes "done" at QoS 0 to the topic in the delivery's last user property. */
+    private void settle(ByteBuf in, int propertyBytes) {
+        int name = SETTLE_PROPERTY.readableBytes();
+        for (int at = in.readerIndex() - 1;
+                at - 2 - name >= in.readerIndex() - propertyBytes;
+                at--) {
+            if (in.getByte(at) == '$'
+                    && ByteBufUtil.equals(in, at - 2 - name, SETTLE_PROPERTY, 0, name)) {
+                int topicField = 2 + in.getUnsignedShort(at - 2);
+                // The topic is short enough for a Remaining Length of one byte.
+                replies()
+                        .writeByte(FrameDecoder.PUBLISH)
+                        .writeByte(topicField + 1 + DONE.length)
+                        .writeBytes(in, at - 2, topicField)
+                        .writeByte(0)
+                        .writeBytes(DONE);
+                return;
+            }
+        }
+        fail(
+                "a delivery has no settlement topic; --settle explicit needs MQTT 5 and a durable"
+                        + " group of RotaMQ");
     }
 
     private void acknowledge(int qos, int packetId) {
@@ -180,6 +214,9 @@ final class Subscriber extends LoadClient {
         if (behaviour.streamType() != null) {
             properties.add(new UserProperty("subscription-type", behaviour.streamType()));
             properties.add(new UserProperty("start", "latest"));
+        }
+        if (behaviour.explicit()) {
+            properties.add(new UserProperty("settle", "explicit"));
         }
         channel()
                 .writeAndFlush(

@@ -16,7 +16,7 @@ public record Workload(
                     64
                             + 4.0
                                     * publishers.topicsEach()
-                                    * (group.ordered() ? 1 : group.filters().size());
+                                    * (group.ordered() ? 3 : group.filters().size());
         }
         return perPublisher * publishers.count();
     }
@@ -54,6 +54,7 @@ public record Workload(
      * @param backlog whether they are offline until publishing has ended
      * @param maxDelay the upper bound of the random processing time of a message
      * @param streamType the type of the durable subscription that they expect, if any
+     * @param explicit whether they settle each message by a publish
      */
     public record Subscribers(
             List<Endpoint> nodes,
@@ -61,5 +62,12 @@ public record Workload(
             boolean persistent,
             boolean backlog,
             Duration maxDelay,
-            @Nullable String streamType) {}
+            @Nullable String streamType,
+            boolean explicit) {
+        /** The same with or without explicit settlement. */
+        public Subscribers settling(boolean explicitly) {
+            return new Subscribers(
+                    nodes, receiveMaximum, persistent, backlog, maxDelay, streamType, explicitly);
+        }
+    }
 }

@@ -1,4 +1,4 @@
-package io.rotamq.tools.bench;
+package io.rotamq.tools.client;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses and bounds option values. Failures are IllegalArgumentExceptions that name the option. */
-final class OptionValues {
-    static final Duration MAX_TIME = Duration.ofDays(1);
+/**
+ * Internal. Parses and bounds option values. Failures are IllegalArgumentExceptions that name the
+ * option.
+ */
+public final class OptionValues {
+    public static final Duration MAX_TIME = Duration.ofDays(1);
     private static final int MAX_COUNT = 1_000_000;
     private static final Pattern QUANTITY =
             Pattern.compile("(\\d{1,12}(?:\\.\\d{1,9})?) *([a-z]*)");
@@ -21,36 +24,36 @@ final class OptionValues {
 
     private OptionValues() {}
 
-    static void require(boolean condition, String message) {
+    public static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }
 
-    static int within(String option, long value, int min, int max) {
+    public static int within(String option, long value, int min, int max) {
         require(
                 value >= min && value <= max,
                 option + " must be from " + min + " to " + max + ", not " + value);
         return (int) value;
     }
 
-    static int count(String option, long value) {
+    public static int count(String option, long value) {
         return within(option, value, 1, MAX_COUNT);
     }
 
-    static Duration time(String option, String text) {
+    public static Duration time(String option, String text) {
         long nanos = quantity(text, NANOS, option + " must be a time such as 500ms, 10s or 5m");
         require(nanos <= MAX_TIME.toNanos(), option + " must be at most 24h");
         return Duration.ofNanos(nanos);
     }
 
-    static Duration positiveTime(String option, String text) {
+    public static Duration positiveTime(String option, String text) {
         Duration time = time(option, text);
         require(time.isPositive(), option + " must be more than 0");
         return time;
     }
 
-    static long bytes(String option, String text) {
+    public static long bytes(String option, String text) {
         return quantity(text, BYTES, option + " must be a size such as 128 or 16KiB");
     }
 

@@ -1,0 +1,129 @@
+package io.rotamq.tools.client;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Internal. The command-line options for TLS and the login at a broker; a picocli mixin. */
+public final class ConnectionOptions {
+    private static final Pattern SCHEME = Pattern.compile("(?i)^(?:mqtt|tcp|(mqtts|ssl|tls))://");
+    private static final int MAX_PASSWORD_BYTES = 65_535;
+
+    @Option(names = "--tls", description = "Connect with TLS. Implied by --ca-file and --cert.")
+    private boolean tls;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "PEM",
+            description = "CA certificates to trust instead of the system's.")
+    private @Nullable Path caFile;
+
+    @Option(names = "--cert", paramLabel = "PEM", description = "Client certificate chain.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "PEM",
+            description = "The client certificate's private key (PKCS #8, not encrypted).")
+    private @Nullable Path key;
+
+    @Option(
+            names = {"-u", "--username"},
+            paramLabel = "NAME",
+            description = "User name.")
+    private @Nullable String username;
+
+    @Option(
+            names = {"-P", "--password"},
+            paramLabel = "TEXT",
+            description =
+                    "Password. Other users of the machine can see it; prefer --password-file.")
+    private @Nullable String password;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "A UTF-8 file whose first line is the password.")
+    private @Nullable Path passwordFile;
+
+    /**
+     * Validates the options and reads the files that they name.
+     *
+     * @throws IllegalArgumentException with a message for the user
+     */
+    public Endpoint endpoint(String node, boolean forceTls) {
+        Matcher scheme = SCHEME.matcher(node.strip());
+        boolean tlsScheme = forceTls || hasTlsScheme(node);
+        boolean secure = tls || tlsScheme || caFile != null || certificate != null || key != null;
+        return new Endpoint(
+                BrokerAddress.parse(scheme.replaceFirst(""), secure ? 8883 : 1883),
+                secure ? tlsContext() : null,
+                username,
+                passwordBytes());
+    }
+
+    /** Whether the address asks for TLS, as {@code mqtts://host} does. */
+    public static boolean hasTlsScheme(String address) {
+        Matcher scheme = SCHEME.matcher(address.strip());
+        return scheme.find() && scheme.group(1) != null;
+    }
+
+    private SslContext tlsContext() {
+        SslContextBuilder builder =
+                SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
+        if (caFile != null) {
+            builder.trustManager(readable("--ca-file", caFile).toFile());
+        }
+        if (certificate != null && key != null) {
+            builder.keyManager(
+                    readable("--cert", certificate).toFile(), readable("--key", key).toFile());
+        } else if (certificate != null || key != null) {
+            throw new IllegalArgumentException("--cert and --key must be given together");
+        }
+        try {
+            return builder.build();
+        } catch (SSLException e) {
+            throw new IllegalArgumentException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+
+    private byte @Nullable [] passwordBytes() {
+        if (password != null && passwordFile != null) {
+            throw new IllegalArgumentException("give either --password or --password-file");
+        }
+        String text = passwordFile == null ? password : firstLine(passwordFile);
+        byte[] bytes = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+        if (bytes != null && bytes.length > MAX_PASSWORD_BYTES) {
+            throw new IllegalArgumentException("the password is longer than 65,535 bytes");
+        }
+        return bytes;
+    }
+
+    private static String firstLine(Path file) {
+        try (var in = Files.newInputStream(readable("--password-file", file))) {
+            byte[] head = in.readNBytes(2 * MAX_PASSWORD_BYTES);
+            String text =
+                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(head)).toString();
+            return text.replaceFirst("^\\uFEFF", "").lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "--password-file: cannot read " + file + " as UTF-8 text", e);
+        }
+    }
+
+    private static Path readable(String option, Path file) {
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+            throw new IllegalArgumentException(option + ": " + file + " is not a readable file");
+        }
+        return file;
+    }
+}
