@@ -7,6 +7,7 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
+import io.rotamq.tools.work.WorkCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -99,6 +100,8 @@ public final class Main implements Callable<Integer> {
         commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        // The arguments of a job's command, such as curl's @file, are not ours to expand.
+        commandLine.setExpandAtFiles(!name.equals("work"));
         commandLine.setOut(context.out());
         commandLine.setErr(context.err());
         commandLine.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
@@ -124,6 +127,7 @@ public final class Main implements Callable<Integer> {
         commands.putAll(RemoteCommands.byName(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
+        commands.put("work", () -> new WorkCommand(stopSignal::onStop));
         commands.put("qualify", QualifyCommand::new);
         commands.put("import", () -> new ImportCommand(context));
         commands.put("completion", Completion::new);

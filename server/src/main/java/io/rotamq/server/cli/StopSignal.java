@@ -1,7 +1,10 @@
 package io.rotamq.server.cli;
 
+import static org.awaitility.Awaitility.await;
+
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.reload.HangupSignal;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -10,6 +13,20 @@ interface StopSignal {
 
     /** From now on a stop signal completes {@link #await} instead of ending the process. */
     void arm();
+
+    /** From now on a stop signal runs the action, and the command gets that much longer to end. */
+    default void onStop(Duration needed, Runnable action) {
+        arm();
+        Thread.startVirtualThread(
+                () -> {
+                    try {
+                        await();
+                        action.run();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+    }
 
     /** From now on SIGHUP runs the action instead of ending the process. */
     default void onHangup(Runnable action) {}
@@ -36,6 +53,14 @@ interface StopSignal {
 
         /** Written before finished is counted down, read after it was awaited. */
         private int status = ExitStatus.FAILED;
+
+        private volatile long stopTimeoutSeconds = STOP_TIMEOUT_SECONDS;
+
+        @Override
+        public void onStop(Duration needed, Runnable action) {
+            stopTimeoutSeconds = STOP_TIMEOUT_SECONDS + needed.toSeconds();
+            StopSignal.super.onStop(needed, action);
+        }
 
         @Override
         public void arm() {
@@ -65,7 +90,7 @@ interface StopSignal {
             requested.countDown();
             boolean orderly = false;
             try {
-                orderly = finished.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                orderly = finished.await(stopTimeoutSeconds, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -1,0 +1,279 @@
+package io.rotamq.tools.work;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.netty.channel.EventLoop;
+import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobHandler;
+import io.rotamq.tools.work.handler.Outcome;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs deliveries concurrently and in order per key, stops those that take too long, and pauses
+ * while the handler is unavailable. It outlives connections, so that a job that is still running
+ * keeps its key from its own redelivery. Used on the event loop only.
+ */
+final class Dispatcher {
+    private static final long FIRST_PAUSE_MILLIS = 250;
+    private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final long MAX_BACK_OFF_SECONDS = 60;
+    private static final int MAX_REFUSALS = 3;
+
+    private final EventLoop loop;
+    private final JobHandler handler;
+    private final WorkSettings.Jobs settings;
+    private final WorkStatus status;
+
+    /** The first delivery of each key is ready, running or waiting for a retry. */
+    private final Map<Object, Deque<Delivery>> byKey = new HashMap<>();
+
+    private final SequencedSet<Delivery> ready = new LinkedHashSet<>();
+    private final Map<Delivery, Run> running = new HashMap<>();
+    private int held;
+    private boolean paused;
+    private boolean stopped;
+    private long pauseMillis;
+    private Runnable onProgress = () -> {};
+
+    private final class Run {
+        final long started = System.nanoTime();
+        final boolean afterPause = status.pauseCause != null;
+        final Thread thread;
+        @Nullable Future<?> deadline;
+        boolean timedOut;
+
+        Run(Delivery delivery) {
+            Job job = delivery.job();
+            thread =
+                    Thread.ofVirtual()
+                            .name("job")
+                            .unstarted(
+                                    () -> {
+                                        Outcome outcome = outcomeOf(job);
+                                        loop.execute(() -> finished(delivery, this, outcome));
+                                    });
+        }
+    }
+
+    Dispatcher(EventLoop loop, JobHandler handler, WorkSettings.Jobs settings, WorkStatus status) {
+        this.loop = loop;
+        this.handler = handler;
+        this.settings = settings;
+        this.status = status;
+    }
+
+    /** Sets what to call after each run. */
+    void onProgress(Runnable action) {
+        onProgress = action;
+    }
+
+    void submit(Delivery delivery) {
+        Deque<Delivery> queue = byKey.computeIfAbsent(delivery.key, _ -> new ArrayDeque<>(2));
+        queue.add(delivery);
+        held++;
+        if (queue.size() == 1) {
+            ready.add(delivery);
+        }
+        startJobs();
+    }
+
+    /**
+     * Gives up deliveries that the broker hands out again. A running one is stopped if the handler
+     * can do that; otherwise it keeps its key until it ends.
+     */
+    void abandon(Collection<Delivery> deliveries) {
+        for (Delivery delivery : deliveries) {
+            if (delivery.abandoned) {
+                continue;
+            }
+            delivery.abandoned = true;
+            status.abandoned.incrementAndGet();
+            Run run = running.get(delivery);
+            if (run == null) {
+                release(delivery);
+            } else if (handler.canStopJobs()) {
+                run.thread.interrupt();
+            }
+        }
+        startJobs();
+    }
+
+    /** Gives up all deliveries, and stops waiting for any. */
+    void abandonAll() {
+        stopped = true;
+        abandon(byKey.values().stream().flatMap(Deque::stream).toList());
+        running.values().forEach(run -> run.thread.interrupt());
+    }
+
+    /** Deliveries that are running or waiting. */
+    int held() {
+        return held;
+    }
+
+    private void startJobs() {
+        for (Iterator<Delivery> next = ready.iterator();
+                !paused
+                        && !stopped
+                        && running.size() < settings.concurrency()
+                        && next.hasNext(); ) {
+            Delivery delivery = next.next();
+            // The broker takes these back, which is quicker than finishing them.
+            if (!status.draining || delivery.settleTopic == null) {
+                next.remove();
+                start(delivery);
+            }
+        }
+        status.running = running.size();
+        status.waiting = held - running.size();
+    }
+
+    /** Whether a drain is over: what is left goes back to the broker. */
+    boolean isDrained() {
+        return running.isEmpty()
+                && (stopped
+                        || byKey.values().stream()
+                                .allMatch(queue -> queue.element().settleTopic != null));
+    }
+
+    private void start(Delivery delivery) {
+        Run run = new Run(delivery);
+        running.put(delivery, run);
+        if (settings.timeout().isPositive()) {
+            run.deadline =
+                    loop.schedule(
+                            () -> {
+                                run.timedOut = true;
+                                run.thread.interrupt();
+                            },
+                            settings.timeout().toNanos(),
+                            TimeUnit.NANOSECONDS);
+        }
+        run.thread.start();
+    }
+
+    /** On the job's thread. */
+    private Outcome outcomeOf(Job job) {
+        try {
+            return handler.run(job);
+        } catch (InterruptedException e) {
+            return new Outcome.Retry("stopped", null);
+        } catch (RuntimeException e) { // The job would otherwise hold its key for ever.
+            return new Outcome.Retry(e.toString(), null);
+        }
+    }
+
+    private void finished(Delivery delivery, Run run, Outcome outcome) {
+        running.remove(delivery);
+        if (run.deadline != null) {
+            run.deadline.cancel(false);
+        }
+        if (delivery.abandoned) {
+            release(delivery);
+        } else if (outcome instanceof Outcome.Unavailable(String cause)) {
+            unavailable(delivery, cause);
+        } else {
+            status.runs.incrementAndGet();
+            status.runNanos.addAndGet(System.nanoTime() - run.started);
+            if (run.afterPause && !paused && status.pauseCause != null) {
+                status.pauseCause = null;
+                pauseMillis = 0;
+                status.log("resumed");
+            }
+            end(delivery, run.timedOut && outcome instanceof Outcome.Retry ? timedOut() : outcome);
+        }
+        startJobs();
+        onProgress.run();
+    }
+
+    private Outcome timedOut() {
+        status.timeouts.incrementAndGet();
+        return new Outcome.Retry("it ran for longer than --timeout", null);
+    }
+
+    private void end(Delivery delivery, Outcome outcome) {
+        if (outcome instanceof Outcome.Retry(String cause, Duration delay)) {
+            if (delivery.settleTopic == null && ++delivery.failures == settings.maxAttempts()) {
+                end(delivery, new Outcome.Dead(cause + ", in attempt " + delivery.failures));
+                return;
+            }
+            status.retried.incrementAndGet();
+            status.log("retry " + delivery + ": " + cause);
+            if (delivery.settleTopic == null) {
+                retryLater(delivery, delay);
+                return;
+            }
+        } else if (outcome instanceof Outcome.Dead(String cause)) {
+            status.dead.incrementAndGet();
+            status.log("dead " + delivery + ": " + cause);
+        } else {
+            status.done.incrementAndGet();
+        }
+        release(delivery);
+        delivery.onEnd.accept(delivery, outcome);
+    }
+
+    private void retryLater(Delivery delivery, @Nullable Duration delay) {
+        long backOff =
+                1000 * Math.min(MAX_BACK_OFF_SECONDS, 1L << Math.min(delivery.failures - 1, 30));
+        loop.schedule(
+                () -> {
+                    if (!delivery.abandoned) {
+                        ready.add(delivery);
+                        startJobs();
+                    }
+                },
+                delay == null ? backOff : Math.max(delay.toMillis(), FIRST_PAUSE_MILLIS),
+                MILLISECONDS);
+    }
+
+    private void unavailable(Delivery delivery, String cause) {
+        delivery.refusals += status.done.get() > delivery.doneAtLastRefusal ? 1 : 0;
+        delivery.doneAtLastRefusal = status.done.get();
+        if (delivery.refusals >= MAX_REFUSALS) {
+            // Other jobs keep succeeding, so this one is at fault and must not keep pausing them.
+            end(delivery, new Outcome.Retry(cause, null));
+            return;
+        }
+        ready.add(delivery);
+        if (!cause.equals(status.pauseCause)) {
+            status.pauseCause = cause;
+            status.log("paused: " + cause);
+        }
+        if (!paused) {
+            paused = true;
+            pauseMillis = Math.clamp(2 * pauseMillis, FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+            loop.schedule(
+                    () -> {
+                        paused = false;
+                        startJobs();
+                    },
+                    pauseMillis,
+                    MILLISECONDS);
+        }
+    }
+
+    private void release(Delivery delivery) {
+        Deque<Delivery> queue = Objects.requireNonNull(byKey.get(delivery.key));
+        boolean wasFirst = delivery.equals(queue.element());
+        queue.remove(delivery);
+        ready.remove(delivery);
+        held--;
+        if (queue.isEmpty()) {
+            byKey.remove(delivery.key);
+        } else if (wasFirst) {
+            ready.add(queue.element());
+        }
+    }
+}

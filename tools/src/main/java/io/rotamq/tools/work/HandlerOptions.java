@@ -1,0 +1,73 @@
+package io.rotamq.tools.work;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.rotamq.tools.client.OptionValues;
+import io.rotamq.tools.work.handler.CommandHandler;
+import io.rotamq.tools.work.handler.HttpHandler;
+import io.rotamq.tools.work.handler.JobHandler;
+import io.rotamq.tools.work.handler.RequestHeaders;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code rotamq work} for its HTTP mode; a picocli mixin. */
+final class HandlerOptions {
+    @Option(names = "--http", paramLabel = "URL", description = "POST each job to this URL.")
+    private @Nullable String url;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "'NAME: VALUE'",
+            description = "A header for each request; repeatable.")
+    private List<String> headers = new ArrayList<>();
+
+    @Option(
+            names = "--header-file",
+            paramLabel = "FILE",
+            description =
+                    "More headers, one per line. Read again when the endpoint refuses the"
+                            + " credentials.")
+    private @Nullable Path headerFile;
+
+    @Option(
+            names = "--http-ca-file",
+            paramLabel = "PEM",
+            description = "CA certificates to trust for the URL instead of the system's.")
+    private @Nullable Path caFile;
+
+    /** Throws IllegalArgumentException with a message for the user. */
+    JobHandler handler(List<String> command) {
+        if (url == null) {
+            OptionValues.require(!command.isEmpty(), "give --http URL or -- COMMAND");
+            OptionValues.require(
+                    headers.isEmpty() && headerFile == null && caFile == null,
+                    "--header, --header-file and --http-ca-file need --http");
+            return new CommandHandler(command);
+        }
+        OptionValues.require(command.isEmpty(), "give either --http or a command");
+        return new HttpHandler(
+                url,
+                new RequestHeaders(headers, headerFile),
+                caFile == null ? null : trusting(caFile));
+    }
+
+    private static SSLContext trusting(Path file) {
+        try {
+            return ((JdkSslContext)
+                            SslContextBuilder.forClient()
+                                    .sslProvider(SslProvider.JDK)
+                                    .trustManager(file.toFile())
+                                    .build())
+                    .context();
+        } catch (SSLException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "--http-ca-file: cannot read certificates from " + file, e);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.rotamq.tools.work;
+
+import io.rotamq.tools.client.OptionValues;
+import io.rotamq.tools.client.Terminal;
+import io.rotamq.tools.work.handler.JobHandler;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Internal. {@code rotamq work}. */
+@Command(
+        name = "work",
+        sortOptions = false,
+        usageHelpWidth = 100,
+        customSynopsis = "rotamq work FILTER [OPTIONS] (--http URL | -- COMMAND...)",
+        description = "Runs a command or calls an HTTP endpoint for each job of a share group.",
+        footer = {
+            "",
+            "A command gets the payload on standard input, and JOB_TOPIC, JOB_KEY and more in its"
+                    + " environment. Its exit status 0 means done, 65 dead, and any other a retry.",
+            "An endpoint gets a POST with the headers Job-Topic, Job-Key and more. 2xx means done;"
+                    + " 408, 429, 5xx and no answer a retry; other 4xx dead. 401, 403 and a refused"
+                    + " connection pause the runner.",
+            "",
+            "Exit status: 0 stopped by a signal, 1 refused by the broker or stopped with jobs"
+                    + " unfinished, 2 wrong usage."
+        })
+public final class WorkCommand implements Callable<Integer> {
+    private static final int FAILED = 1;
+    private static final int USAGE = 2;
+
+    private final BiConsumer<Duration, Runnable> onStop;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILTER",
+            description = "The group, such as '$share/billing/orders/#'.")
+    private String filter = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "A program and its arguments. No shell reads them.")
+    private List<String> command = new ArrayList<>();
+
+    @Mixin private HandlerOptions handlerOptions = new HandlerOptions();
+    @Mixin private WorkOptions options = new WorkOptions();
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "[HOST:]PORT",
+            description = "Serve /metrics and /health there. The default host is 127.0.0.1.")
+    private @Nullable String metrics;
+
+    @Option(
+            names = "--status-interval",
+            paramLabel = "TIME",
+            description = "How often to print a status line; 0 for never (default: 10s).")
+    private String statusInterval = "10s";
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    /**
+     * @param onStop registers the action for a stop signal, with the time that stopping may take
+     */
+    public WorkCommand(BiConsumer<Duration, Runnable> onStop) {
+        this.onStop = onStop;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter err = spec.commandLine().getErr();
+        Consumer<String> log = line -> Terminal.println(err, "rotamq: " + line);
+        WorkStatus status = new WorkStatus(log);
+        try (JobHandler handler = handlerOptions.handler(command)) {
+            WorkSettings settings = options.settings(filter);
+            Duration interval = OptionValues.time("--status-interval", statusInterval);
+            try (var _ = metrics == null ? null : new MetricsServer(metrics, status);
+                    Runner runner = new Runner(settings, handler, status)) {
+                onStop.accept(settings.drainTimeout(), runner::stop);
+                return runner.run(interval) ? 0 : FAILED;
+            }
+        } catch (IllegalArgumentException e) {
+            log.accept(String.valueOf(e.getMessage()));
+            return USAGE;
+        }
+    }
+}

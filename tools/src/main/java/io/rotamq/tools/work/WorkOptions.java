@@ -1,0 +1,165 @@
+package io.rotamq.tools.work;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.tools.client.ConnectionOptions;
+import io.rotamq.tools.client.Endpoint;
+import io.rotamq.tools.client.Names;
+import io.rotamq.tools.client.OptionValues;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code rotamq work} about the broker and the flow of jobs; a picocli mixin. */
+final class WorkOptions {
+    private static final int MAX_JOBS = 10_000;
+
+    @Option(
+            names = {"-b", "--broker"},
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "The broker, or several nodes to try in turn (default: 127.0.0.1:1883).")
+    private List<String> brokers = new ArrayList<>();
+
+    @Option(
+            names = {"-c", "--concurrency"},
+            paramLabel = "N",
+            description = "Jobs that run at once (default: 1).")
+    private int concurrency = 1;
+
+    @Option(
+            names = "--prefetch",
+            paramLabel = "N",
+            description = "Further jobs to hold ready (default: the concurrency).")
+    private @Nullable Integer prefetch;
+
+    @Option(
+            names = "--order",
+            paramLabel = "BY",
+            description =
+                    "Which jobs run one after another: those of one key (default; the topic where"
+                            + " there is no stream), of one topic, or none.")
+    private WorkSettings.Order order = WorkSettings.Order.KEY;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "Stop and retry a job that runs longer; 0 for no limit (default: 1h).")
+    private String timeout = "1h";
+
+    @Option(
+            names = "--drain-timeout",
+            paramLabel = "TIME",
+            description = "How long jobs may finish after SIGTERM (default: 20s).")
+    private String drainTimeout = "20s";
+
+    @Option(
+            names = "--max-attempts",
+            paramLabel = "N",
+            description =
+                    "Without explicit settlement: failed runs after which a job is dead (default:"
+                            + " no limit).")
+    private @Nullable Integer maxAttempts;
+
+    @Option(
+            names = "--key-filter",
+            paramLabel = "GLOB",
+            description = "Take only these keys of a key_shared durable group; repeatable.")
+    private List<String> keyFilters = new ArrayList<>();
+
+    @Option(
+            names = {"-i", "--client-id"},
+            paramLabel = "ID",
+            description =
+                    "Connect with this identifier and a persistent session (default: a random one"
+                            + " and a clean session).")
+    private @Nullable String clientId;
+
+    @Option(
+            names = "--session-expiry",
+            paramLabel = "TIME",
+            description =
+                    "With --client-id: how long the session outlives a connection (default: 24h).")
+    private @Nullable String sessionExpiry;
+
+    @Option(
+            names = "--keep-alive",
+            paramLabel = "TIME",
+            description = "The MQTT keep alive (default: 30s).")
+    private String keepAlive = "30s";
+
+    @Mixin private ConnectionOptions connection = new ConnectionOptions();
+
+    /** Throws IllegalArgumentException with a message for the user. */
+    WorkSettings settings(String filter) {
+        WorkSettings.Jobs jobs =
+                new WorkSettings.Jobs(
+                        OptionValues.within("--concurrency", concurrency, 1, MAX_JOBS),
+                        OptionValues.within(
+                                "--prefetch",
+                                prefetch == null ? concurrency : prefetch,
+                                0,
+                                MAX_JOBS),
+                        order,
+                        OptionValues.time("--timeout", timeout),
+                        maxAttempts == null
+                                ? 0
+                                : OptionValues.count("--max-attempts", maxAttempts));
+        return new WorkSettings(
+                checked(filter),
+                client(),
+                jobs,
+                OptionValues.time("--drain-timeout", drainTimeout));
+    }
+
+    private WorkSettings.Client client() {
+        List<String> addresses = brokers.isEmpty() ? List.of("127.0.0.1") : brokers;
+        // The login must not go to one node in the clear because its scheme was left out.
+        boolean tls = addresses.stream().anyMatch(ConnectionOptions::hasTlsScheme);
+        List<Supplier<Endpoint>> endpoints =
+                addresses.stream()
+                        .<Supplier<Endpoint>>map(address -> () -> connection.endpoint(address, tls))
+                        .toList();
+        addresses.forEach(address -> connection.endpoint(address, tls)); // reports mistakes now
+        OptionValues.require(
+                sessionExpiry == null || clientId != null, "--session-expiry needs --client-id");
+        Duration expiry =
+                OptionValues.time(
+                        "--session-expiry",
+                        Objects.requireNonNullElse(sessionExpiry, clientId == null ? "0" : "24h"));
+        return new WorkSettings.Client(
+                endpoints,
+                clientId == null
+                        ? "work-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong())
+                        : Names.checked("--client-id", clientId, ""),
+                (int) expiry.toSeconds(),
+                OptionValues.within(
+                        "--keep-alive in seconds",
+                        OptionValues.time("--keep-alive", keepAlive).toSeconds(),
+                        1,
+                        65_535),
+                keyFilters.stream().map(glob -> Names.checked("--key-filter", glob, "")).toList());
+    }
+
+    private static String checked(String filter) {
+        OptionValues.require(
+                !filter.isEmpty() && filter.getBytes(UTF_8).length <= 65_535,
+                "FILTER must have 1 to 65,535 bytes");
+        List<String> levels = List.of(filter.split("/", -1));
+        OptionValues.require(
+                levels.stream().allMatch(level -> level.matches("[+#]|[^+#]*"))
+                        && !levels.subList(0, levels.size() - 1).contains("#"),
+                "in FILTER, + and # must be whole levels, and # the last");
+        OptionValues.require(
+                !levels.getFirst().equals("$share") || filter.matches("(?s)\\$share/[^/+#]+/.+"),
+                "FILTER must be $share/NAME/TOPICS, such as '$share/billing/orders/#'");
+        return filter;
+    }
+}

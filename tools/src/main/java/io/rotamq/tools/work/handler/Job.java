@@ -1,0 +1,28 @@
+package io.rotamq.tools.work.handler;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Internal. One message to process.
+ *
+ * @param metadata values by names from {@link #METADATA}
+ */
+@SuppressWarnings("ArrayRecordComponent") // jobs are never compared
+public record Job(byte[] payload, Map<String, String> metadata) {
+    /** What a job can say about itself. */
+    public static final List<String> METADATA =
+            List.of(
+                    "topic",
+                    "id",
+                    "key",
+                    "stream",
+                    "stream-id",
+                    "partition",
+                    "offset",
+                    "attempt",
+                    "content-type",
+                    "response-topic",
+                    "correlation-data",
+                    "properties");
+}

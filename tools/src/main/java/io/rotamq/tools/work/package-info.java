@@ -1,0 +1,8 @@
+/**
+ * Internal. {@code rotamq work}: a worker that hands each job to a command or an HTTP endpoint. One
+ * event loop owns the connection and all job state; each running job has a virtual thread.
+ */
+@NullMarked
+package io.rotamq.tools.work;
+
+import org.jspecify.annotations.NullMarked;
