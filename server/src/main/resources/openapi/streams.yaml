@@ -386,6 +386,8 @@ components:
         retry-delay: {type: string}
         on-reject: {type: string}
         unmatched-keys: {type: string}
+        max-inflight: {type: integer}
+        settle: {type: string, enum: [puback, explicit]}
     DurableSubscription:
       allOf: [{$ref: "#/components/schemas/DurableSubscriptionOptions"}]
       type: object

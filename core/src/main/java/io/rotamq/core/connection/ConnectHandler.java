@@ -249,7 +249,10 @@ public final class ConnectHandler {
         ConnectProperties requested = connect.properties();
         client.accept(
                 connack,
-                new Session.ClientLimits(requested.receiveMaximum(), requested.maximumPacketSize()),
+                new Session.ClientLimits(
+                        requested.receiveMaximum(),
+                        requested.maximumPacketSize(),
+                        connect.version().isV5()),
                 policy.keepAlive(connect));
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
@@ -8,14 +9,21 @@ import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a CONNECT against the settings, and derives the values that the CONNACK announces. */
 final class ConnectPolicy {
+
+    private static final Details FEATURES =
+            new Details(null, List.of(new UserProperty(ConnectionJobs.PROPERTY, "explicit")));
+
     /** Bytes of a successful MQTT 5 CONNACK with only the properties that are always sent. */
     private static final int SMALLEST_CONNACK = 16;
 
@@ -130,7 +138,8 @@ final class ConnectPolicy {
                 ConnackProperties.builder()
                         .receiveMaximum(protocol.receiveMaximum())
                         .maximumPacketSize(protocol.maximumPacketSize())
-                        .topicAliasMaximum(protocol.topicAliasMaximum());
+                        .topicAliasMaximum(protocol.topicAliasMaximum())
+                        .details(FEATURES);
         Session session = opened.entry().session();
         if (connect.clientId().isEmpty()) {
             properties.assignedClientId(session.clientId());

@@ -1,10 +1,12 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.AckQueue;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PendingCommit;
@@ -14,6 +16,7 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
@@ -84,6 +87,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             repeated(publish);
             return;
         }
+        if (ConnectionJobs.isSettleTopic(publish.topic())) {
+            settle(publish);
+            return;
+        }
         loop.meter().count(Counter.PUBLISHES_RECEIVED);
         loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
         if (!admit(publish)) {
@@ -123,6 +130,22 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             return false;
         }
         return true;
+    }
+
+    /** A settlement reaches no subscriber, so it needs no permission. */
+    private void settle(Publish publish) {
+        ConnectionJobs.Refusal refusal = SourceDeliveries.settle(peer.session(), publish);
+        if (refusal == null) {
+            accepted(publish, Accepted.COMPLETE);
+        } else {
+            loop.meter()
+                    .refuse(
+                            Operation.PUBLISH,
+                            refusal.code(),
+                            peer.identity,
+                            refusal.reason() + ": " + publish.topic());
+            reject(publish, refusal.code(), refusal.reason());
+        }
     }
 
     /** Checks permission and characters; false if the publish was rejected. */

@@ -92,6 +92,7 @@ public final class SubscribeHandler {
                         streams,
                         loop.index(),
                         peer.session().clientId(),
+                        peer.isV5(),
                         subscribe.userProperties()));
     }
 
@@ -409,7 +410,7 @@ public final class SubscribeHandler {
         }
         return switch (peer.session()
                 .subscriptionEditor()
-                .subscribe(filter, request, qos, identifier, keys)) {
+                .subscribe(filter, request, qos, identifier, keys, durable.isExplicit())) {
             case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
             case NO_MEMORY -> Answer.EXHAUSTED;
             case GROUP_FULL -> {
@@ -445,7 +446,7 @@ public final class SubscribeHandler {
         int qos = grantedQos(request);
         SubscribeResult outcome =
                 session.subscriptionEditor()
-                        .subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS);
+                        .subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS, false);
         if (outcome == SubscribeResult.NO_MEMORY) {
             return Answer.EXHAUSTED;
         }

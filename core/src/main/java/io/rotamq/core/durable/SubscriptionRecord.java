@@ -25,14 +25,20 @@ public record SubscriptionRecord(
     private static final int VERSION = 1;
 
     /** The subscription options that affect deliveries. */
-    public record Options(int qos, boolean noLocal, boolean retainAsPublished) {}
+    public record Options(
+            int qos, boolean noLocal, boolean retainAsPublished, boolean explicitSettlement) {
+        public Options(int qos, boolean noLocal, boolean retainAsPublished) {
+            this(qos, noLocal, retainAsPublished, false);
+        }
+    }
 
     public void put(Batch batch) {
         batch.put(Kind.SUBSCRIPTION).u64(session).utf8(filter.toString()).value().u8(VERSION);
         batch.u8(
                 options.qos()
                         | (options.noLocal() ? 4 : 0)
-                        | (options.retainAsPublished() ? 8 : 0));
+                        | (options.retainAsPublished() ? 8 : 0)
+                        | (options.explicitSettlement() ? 16 : 0));
         batch.varint(identifier).varint(generation).varint(since);
         RecordFields.texts(batch, keys);
         batch.end();
@@ -51,7 +57,8 @@ public record SubscriptionRecord(
         }
         RecordReader in = RecordReader.value(Kind.SUBSCRIPTION, value, VERSION);
         int flags = in.u8();
-        Options options = new Options(flags & 3, (flags & 4) != 0, (flags & 8) != 0);
+        Options options =
+                new Options(flags & 3, (flags & 4) != 0, (flags & 8) != 0, (flags & 16) != 0);
         int identifier = (int) in.varint();
         long generation = in.varint();
         long since = in.varint();

@@ -35,7 +35,10 @@ public record DeadLetter(Publish original, String publisher, String subscription
                         userProperty("dead-letter-subscription", subscription),
                         userProperty("dead-letter-consumer", failure.consumer()),
                         userProperty("dead-letter-reason", failure.reason().label()),
-                        userProperty("dead-letter-attempts", Integer.toString(failure.attempts())));
+                        userProperty("dead-letter-attempts", Integer.toString(failure.attempts())),
+                        failure.detail().isEmpty()
+                                ? Publish.NO_PROPERTIES
+                                : userProperty("dead-letter-detail", failure.detail()));
         ByteBuffer properties =
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(properties::put);

@@ -7,6 +7,7 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.ReasonCode;
@@ -17,14 +18,12 @@ import org.jspecify.annotations.Nullable;
  * overdue, and the message that most likely ended a connection. Owned by the session's shard.
  *
  * <p>Only one delivery fails per connection, so that prefetched messages do not share the fate of a
- * poison message. As a rule it is the oldest, which a sequential worker was processing. A
- * concurrent worker may die of a later one, so an oldest delivery with a clean record is spared if
- * another has repeatedly gone unacknowledged.
+ * poison message ({@link LikeliestCause}).
  */
 final class DeliveryFailureDetector {
     private static final EventType FAILING = EventType.warning("delivery_keeps_failing");
 
-    /** A message that was unacknowledged on this many lost connections becomes a suspect. */
+    /** From this failure on a message is logged. */
     private static final int REPEATED = 3;
 
     private final Session session;
@@ -187,21 +186,13 @@ final class DeliveryFailureDetector {
         if (counts.isStopped() || !hasSharedInFlight()) {
             return null;
         }
-        InflightDelivery likeliest = null;
-        int toBeat = 0;
+        LikeliestCause<InflightDelivery> cause = new LikeliestCause<>();
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             // A member that has unsubscribed leaves on purpose, whatever it still holds.
             boolean suspect = o.isOnWire() && (o.member == null || !o.member.hasLeft());
-            int times = suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0;
-            if (likeliest == null && times > 0) {
-                likeliest = o;
-                toBeat = times > 1 ? Integer.MAX_VALUE : REPEATED - 1;
-            } else if (times > toBeat) {
-                likeliest = o;
-                toBeat = times;
-            }
+            cause.consider(o, suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0);
         }
-        return likeliest;
+        return cause.result();
     }
 
     private boolean hasSharedInFlight() {

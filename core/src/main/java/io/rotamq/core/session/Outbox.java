@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.index.Replay;
+import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -49,6 +50,9 @@ final class Outbox {
 
     /** The fences of closed connections whose claimed messages have not all arrived. */
     private final List<DispatchFence> fences = new ArrayList<>(0);
+
+    /** Null until the current connection gets a job of a durable group. */
+    @Nullable ConnectionJobs jobs;
 
     Outbox(Session session, SessionPort port, SessionState state, FailureCounts counts) {
         this.state = state;
@@ -107,7 +111,7 @@ final class Outbox {
                     new DispatchFence(port::resumeDispatch, groups, window().epoch(), inTransit));
         }
         failures.connectionEnded(unfinished);
-        SourceDeliveries.connectionEnded(state);
+        SourceDeliveries.connectionEnded(state, this);
     }
 
     /**

@@ -218,7 +218,7 @@ public final class Session implements Recipient, LogSubject {
     }
 
     /** The limits that a client set in its CONNECT. */
-    public record ClientLimits(int receiveMaximum, long maximumPacketSize) {}
+    public record ClientLimits(int receiveMaximum, long maximumPacketSize, boolean mqtt5) {}
 
     /**
      * Attaches a connection after its CONNACK. Unacknowledged deliveries are resent first, then
@@ -233,7 +233,8 @@ public final class Session implements Recipient, LogSubject {
                         connection.info().remoteAddress(),
                         window,
                         limits.maximumPacketSize(),
-                        limits.receiveMaximum());
+                        limits.receiveMaximum(),
+                        limits.mqtt5());
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;

@@ -103,11 +103,12 @@ final class SessionSubscriptions {
         SubscriptionRecord.Options options = record.options();
         Grant grant =
                 Grant.of(
-                        options.qos(),
-                        options.noLocal(),
-                        options.retainAsPublished(),
-                        record.identifier(),
-                        record.generation());
+                                options.qos(),
+                                options.noLocal(),
+                                options.retainAsPublished(),
+                                record.identifier(),
+                                record.generation())
+                        .withExplicitSettlement(options.explicitSettlement());
         SubscriptionFilter filter = record.filter();
         KeyFilter keys = KeyFilter.of(record.keys());
         Subscription before = subscriptions.get(filter);

@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -8,7 +10,11 @@ import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.source.DeliveryListener.Outcome;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages that a group's source, such as a stream, stores itself. They use the session's
@@ -59,6 +65,9 @@ public final class SourceDeliveries {
     /** Closes the connection of that epoch, if it is still the current one. */
     public void disconnect(long epoch, String reason) {
         if (session.isOnline() && epoch == session.window().epoch()) {
+            if (outbox.jobs != null) {
+                outbox.jobs.evicting();
+            }
             port.meter().count(Counter.ACK_TIMEOUTS);
             port.disconnect(session, ReasonCode.QUOTA_EXCEEDED, reason);
         }
@@ -76,15 +85,47 @@ public final class SourceDeliveries {
         return false;
     }
 
-    static void connectionEnded(SessionState state) {
+    /** The jobs of the connection of that epoch; null if it has ended. */
+    public @Nullable ConnectionJobs jobs(long epoch, Clock clock) {
+        if (sender.connection() == null || epoch != session.window().epoch()) {
+            return null;
+        }
+        if (outbox.jobs == null) {
+            outbox.jobs =
+                    new ConnectionJobs(
+                            Rendezvous.weight(
+                                    Rendezvous.hash(session.clientId()),
+                                    clock.wallMillis() << Short.SIZE ^ epoch));
+        }
+        return outbox.jobs;
+    }
+
+    /** Applies what the client has published to a settle topic; null if it took effect. */
+    public static ConnectionJobs.@Nullable Refusal settle(Session session, Publish publish) {
+        ConnectionJobs jobs = session.outbox.jobs;
+        return jobs == null
+                ? ConnectionJobs.NO_SUCH_JOB
+                : jobs.settle(publish.topic(), publish.payload());
+    }
+
+    /** Null unless a trace wants this session's events about the message. */
+    public @Nullable SessionTrace trace(Member member, Message message) {
+        return state.isTraced(message) ? state.trace(message, member.grant(), member) : null;
+    }
+
+    static void connectionEnded(SessionState state, Outbox outbox) {
+        ConnectionJobs jobs = outbox.jobs;
+        if (jobs == null) {
+            return;
+        }
+        outbox.jobs = null;
         for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
-            DeliveryListener listener = o.listener;
-            if (listener != null) {
+            if (o.listener != null) {
                 state.execute(new SessionChange.Finished(o, SessionChange.Disposition.DONE));
                 state.traceReturn(o, "disconnected");
-                listener.settled(Outcome.LOST);
             }
         }
+        jobs.connectionEnded();
     }
 
     private void settle(long epoch, DeliveryListener listener, Outcome outcome) {

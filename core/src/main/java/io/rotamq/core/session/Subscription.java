@@ -49,7 +49,10 @@ public record Subscription(
             long sessionId, SubscriptionFilter filter, Grant grant, long since, KeyFilter keys) {
         SubscriptionRecord.Options options =
                 new SubscriptionRecord.Options(
-                        grant.qos(), grant.noLocal(), grant.retainAsPublished());
+                        grant.qos(),
+                        grant.noLocal(),
+                        grant.retainAsPublished(),
+                        grant.explicitSettlement());
         int[] identifiers = grant.identifiers();
         return new SubscriptionRecord(
                 sessionId,

@@ -42,14 +42,16 @@ public final class SubscriptionEditor {
             SubscribeRequest options,
             int qos,
             int identifier,
-            KeyFilter keys) {
+            KeyFilter keys,
+            boolean explicitSettlement) {
         Grant grant =
                 Grant.of(
-                        qos,
-                        options.noLocal(),
-                        options.retainAsPublished(),
-                        identifier,
-                        routes.nextGeneration());
+                                qos,
+                                options.noLocal(),
+                                options.retainAsPublished(),
+                                identifier,
+                                routes.nextGeneration())
+                        .withExplicitSettlement(explicitSettlement);
         if (!filter.isShared()) {
             return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
         }

@@ -2,7 +2,7 @@ package io.rotamq.core.source;
 
 /**
  * Hears the end of a delivery from a {@link GroupSource}. The session neither stores, queues nor
- * resends such a delivery: it ends with the connection at the latest.
+ * resends such a delivery, and forgets it without a call when the connection ends.
  */
 @FunctionalInterface
 public interface DeliveryListener {
@@ -11,14 +11,13 @@ public interface DeliveryListener {
         /** A positive PUBACK, or sent at QoS 0. */
         ACKNOWLEDGED,
         REJECTED,
-        /** Sent, but the connection ended first. Reported in the order of sending. */
-        LOST,
+
         /** Not sent: the connection or the membership had ended. */
         UNSENT,
         /** Not sent: it exceeds the client's Maximum Packet Size. */
         TOO_LARGE
     }
 
-    /** Called once, on the session's shard. Must not call into the session. */
+    /** Called at most once, on the session's shard. Must not call into the session. */
     void settled(Outcome outcome);
 }

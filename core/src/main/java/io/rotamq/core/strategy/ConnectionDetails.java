@@ -7,9 +7,14 @@ package io.rotamq.core.strategy;
  * @param window the number of QoS 1 and 2 deliveries that may be in flight
  * @param maximumPacketSize the client's Maximum Packet Size, in bytes
  * @param receiveMaximum the client's own limit, up to which the window may be widened
+ * @param mqtt5 whether deliveries can carry properties; false if that is not known
  */
 public record ConnectionDetails(
-        String remoteAddress, int window, long maximumPacketSize, int receiveMaximum) {
+        String remoteAddress,
+        int window,
+        long maximumPacketSize,
+        int receiveMaximum,
+        boolean mqtt5) {
 
     /** For a client that does not limit the size of packets. */
     public ConnectionDetails(String remoteAddress, int window) {
@@ -18,7 +23,7 @@ public record ConnectionDetails(
 
     /** For a window that cannot be widened. */
     public ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
-        this(remoteAddress, window, maximumPacketSize, window);
+        this(remoteAddress, window, maximumPacketSize, window, false);
     }
 
     /** With a window of at least that size, as far as the client allows. */
@@ -27,6 +32,7 @@ public record ConnectionDetails(
                 remoteAddress,
                 Math.clamp(wanted, window, receiveMaximum),
                 maximumPacketSize,
-                receiveMaximum);
+                receiveMaximum,
+                mqtt5);
     }
 }

@@ -8,14 +8,32 @@ package io.rotamq.core.strategy;
  * @param noLocal whether any of the subscriptions excludes the client's own messages
  * @param identifiers the Subscription Identifiers, repeats preserved; empty for none
  * @param generations of the subscriptions, in the order of their filters
+ * @param explicitSettlement whether a member of a durable group has asked to settle its jobs by
+ *     publishing
  */
 public record Grant(
         int qos,
         boolean noLocal,
         boolean retainAsPublished,
         int[] identifiers,
-        long[] generations) {
+        long[] generations,
+        boolean explicitSettlement) {
     private static final int[] NO_IDENTIFIERS = {};
+
+    public Grant(
+            int qos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            int[] identifiers,
+            long[] generations) {
+        this(qos, noLocal, retainAsPublished, identifiers, generations, false);
+    }
+
+    public Grant withExplicitSettlement(boolean value) {
+        return value == explicitSettlement
+                ? this
+                : new Grant(qos, noLocal, retainAsPublished, identifiers, generations, value);
+    }
 
     /** QoS of a delivery under this grant [MQTT-4.8.2-3]. */
     public int qosOf(Message message) {

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     private static final String PREFIX = "streams/";
     private static final int VERSION = 1;
+    private static final String MAX_INFLIGHT = "max-inflight";
+    private static final String SETTLE = "settle";
 
     public void put(Batch out) {
         out.put(Store.Kind.META)
@@ -56,6 +58,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 .u8(stream.clientSubscriptions() ? 1 : 0)
                 .u32(stream.subscriptions().size());
         stream.subscriptions().forEach(each -> put(out, each));
+        stream.subscriptions().forEach(each -> putExtensions(out, each));
         out.end();
     }
 
@@ -70,6 +73,47 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         text(out, Objects.toString(retry.deadLetterTopic(), "")).u64(policy.retryDelay());
         text(out, policy.onReject().name());
         text(out, policy.unmatchedKeys().name()).u8(subscription.paused() ? 1 : 0);
+    }
+
+    /**
+     * Options that the first format lacks follow it as identifier, name and value, unless they have
+     * their default. A reader skips those that it does not know.
+     */
+    private static void putExtensions(Batch out, SubscriptionDefinition subscription) {
+        DeliveryPolicy policy = subscription.policy();
+        if (policy.maxInflight() > 0) {
+            text(
+                    text(out.u64(subscription.id()), MAX_INFLIGHT),
+                    Integer.toString(policy.maxInflight()));
+        }
+        if (policy.settle() != DeliveryPolicy.Settle.PUBACK) {
+            text(text(out.u64(subscription.id()), SETTLE), policy.settle().name());
+        }
+    }
+
+    private static List<SubscriptionDefinition> withExtensions(
+            List<SubscriptionDefinition> subscriptions, ByteBuffer in) {
+        while (in.hasRemaining()) {
+            long id = in.getLong();
+            String name = text(in);
+            String value = text(in);
+            subscriptions.replaceAll(each -> each.id() == id ? extended(each, name, value) : each);
+        }
+        return subscriptions;
+    }
+
+    private static SubscriptionDefinition extended(
+            SubscriptionDefinition subscription, String name, String value) {
+        DeliveryPolicy policy = subscription.policy();
+        return switch (name) {
+            case MAX_INFLIGHT ->
+                    subscription.withPolicy(policy.with(Integer.parseInt(value), policy.settle()));
+            case SETTLE ->
+                    subscription.withPolicy(
+                            policy.with(
+                                    policy.maxInflight(), DeliveryPolicy.Settle.valueOf(value)));
+            default -> subscription;
+        };
     }
 
     /** The value that {@link #put} stores. */
@@ -144,7 +188,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                                     new Retention(
                                             in.getLong(), in.getLong(), in.getLong(), flag(in)),
                                     flag(in),
-                                    list(in, CatalogRecord::subscription)),
+                                    withExtensions(list(in, CatalogRecord::subscription), in)),
                             deleted));
         } catch (BufferUnderflowException
                 | IndexOutOfBoundsException

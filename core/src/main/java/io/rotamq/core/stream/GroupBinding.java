@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
@@ -13,7 +14,9 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     private final EventLoop loop;
     private final AtomicBoolean changed = new AtomicBoolean(true);
     private volatile @Nullable Runnable wake;
+    private volatile JobRules rules = JobRules.NONE;
 
     private @Nullable Group group;
     private Map<Member, MemberConsumer> connected = Map.of();
@@ -109,10 +113,19 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
                         known != null && known.isCurrent()
                                 ? known
                                 : new MemberConsumer(
-                                        member, loop, host.loop(member.recipient().shard())));
+                                        member,
+                                        () -> rules,
+                                        loop,
+                                        host.loop(member.recipient().shard())));
             }
             connected = next;
-            consumers = List.copyOf(next.values());
+            next.values().forEach(MemberConsumer::widenWindow);
+            // An MQTT 3 member may have subscribed before the option was set.
+            consumers =
+                    next.values().stream()
+                            .filter(each -> each.isExplicit() || !rules.explicit())
+                            .map(StreamConsumer.class::cast)
+                            .toList();
         }
         return consumers;
     }
@@ -131,6 +144,32 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     public void expectForwarded() {
         forwards = true;
         queuedUntil = -1;
+    }
+
+    @Override
+    public void configure(JobRules next) {
+        if (!next.equals(rules)) {
+            rules = next;
+            membersChanged();
+        }
+    }
+
+    @Override
+    public long jobTimeMicros() {
+        return Math.round(
+                connected.values().stream()
+                        .mapToLong(MemberConsumer::jobTimeMicros)
+                        .filter(time -> time > 0)
+                        .average()
+                        .orElse(0));
+    }
+
+    @Override
+    public Set<String> explicitConsumers() {
+        return connected.values().stream()
+                .filter(MemberConsumer::isExplicit)
+                .map(MemberConsumer::clientId)
+                .collect(Collectors.toSet());
     }
 
     /** Whether the group may have messages from this node that no member has taken. */

@@ -31,6 +31,7 @@ public final class StreamSubscribe {
     private final Streams streams;
     private final int shard;
     private final String clientId;
+    private final boolean mqtt5;
     private final List<UserProperty> properties;
     private int uncommitted;
 
@@ -51,7 +52,12 @@ public final class StreamSubscribe {
     }
 
     public StreamSubscribe(
-            Streams streams, int shard, String clientId, List<UserProperty> properties) {
+            Streams streams,
+            int shard,
+            String clientId,
+            boolean mqtt5,
+            List<UserProperty> properties) {
+        this.mqtt5 = mqtt5;
         this.streams = streams;
         this.shard = shard;
         this.clientId = clientId;
@@ -59,6 +65,29 @@ public final class StreamSubscribe {
     }
 
     public Admission admit(SubscriptionFilter group, int qos) {
+        String settle = property("settle");
+        if (settle != null && !isExplicit() && !settle.strip().equalsIgnoreCase("puback")) {
+            return new Admission.Refused(
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "settle must be explicit or puback");
+        }
+        Admission admission = admitConsumer(group, qos);
+        return admission instanceof Admission.Ordinary && isExplicit()
+                ? new Admission.Refused(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        "settle=explicit needs a durable group; make this one durable with: rotamq"
+                                + " groups make-durable '"
+                                + group
+                                + "'")
+                : admission;
+    }
+
+    /** Whether the client asks to settle its jobs by publishing. */
+    public boolean isExplicit() {
+        String settle = property("settle");
+        return settle != null && settle.strip().equalsIgnoreCase("explicit");
+    }
+
+    private Admission admitConsumer(SubscriptionFilter group, int qos) {
         if (streams.catalog().streams().isEmpty()) {
             // Without streams these properties have no meaning, and clients may use them freely.
             if (property("subscription-type") != null) {
@@ -93,7 +122,7 @@ public final class StreamSubscribe {
                     return new Admission.Durable(); // A cluster adopts it with the commit.
                 }
                 // Again, since another client may have declared it first.
-                return admit(group, qos);
+                return admitConsumer(group, qos);
             }
             if (asked != null && asked != existing.type()) {
                 throw StreamException.conflict(
@@ -103,6 +132,7 @@ public final class StreamSubscribe {
                                 + asked.label());
             }
             checkQos(existing.type(), qos);
+            checkVersion(existing);
             return existing.type() == SubscriptionType.EXCLUSIVE && hasOtherConsumer(existing)
                     ? new Admission.Refused(
                             ReasonCode.QUOTA_EXCEEDED,
@@ -189,6 +219,12 @@ public final class StreamSubscribe {
         if (--uncommitted == 0 && then != null) {
             waiting = null;
             then.accept(failures.isEmpty());
+        }
+    }
+
+    private void checkVersion(SubscriptionDefinition subscription) throws StreamException {
+        if (!mqtt5 && subscription.policy().settle() == DeliveryPolicy.Settle.EXPLICIT) {
+            throw StreamException.invalid("the group has settle: explicit, which needs MQTT 5");
         }
     }
 

@@ -57,7 +57,8 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         DETAIL,
         COUNT,
         BYTES,
-        PAYLOAD
+        PAYLOAD,
+        AGE
     }
 
     /** Why a PUBLISH is not the first of its message. */

@@ -51,6 +51,7 @@ class ClusterStreamSimulationTest {
         private final Random random;
         private final StreamCluster world;
         private final int partitions;
+        private final boolean timeouts;
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> consumers = new ArrayList<>();
         private final Map<String, String> places = new HashMap<>();
@@ -66,11 +67,12 @@ class ClusterStreamSimulationTest {
             faults = List.of(Faults.values()).get(seed % Faults.values().length);
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             partitions = 1 + random.nextInt(6);
+            timeouts = seed / Faults.values().length % 3 == 2;
             world = new StreamCluster(random);
         }
 
         void play() {
-            world.declare(type, partitions, StreamWorld.policy(0, 0));
+            world.declare(type, partitions, StreamWorld.policy(timeouts ? 1_500 : 0, 0));
             for (int i = 0; i < 12_000; i++) {
                 act(random.nextInt(1_000));
             }
@@ -109,6 +111,10 @@ class ClusterStreamSimulationTest {
                 world.etcd.step();
             } else if (lot < 860) {
                 publish();
+            } else if (lot < 900) {
+                open(consumers).stream()
+                        .filter(each -> !each.unreceived.isEmpty())
+                        .forEach(StreamClient::confirmReceipt);
             } else if (lot < 970) {
                 open(consumers).stream()
                         .filter(each -> !each.unanswered.isEmpty() && random.nextInt(3) == 0)
@@ -178,6 +184,7 @@ class ClusterStreamSimulationTest {
             if (open(consumers).size() < 5) {
                 StreamClient client = world.open("c" + consumers.size(), 1 + random.nextInt(8), 0);
                 client.observer = seen -> check(client, seen);
+                client.explicit = random.nextBoolean();
                 consumers.add(client);
             }
         }
@@ -207,6 +214,9 @@ class ClusterStreamSimulationTest {
                             .equals(seen.payload()),
                     "an offset was reused",
                     seen);
+            if (timeouts) {
+                return;
+            }
             require(
                     faults != Faults.BROKEN_LINKS || !acknowledged.containsKey(seen.payload()),
                     "delivered again after its acknowledgement",

@@ -174,7 +174,7 @@ class KeySharedStreamTest {
     }
 
     @Test
-    void readingAheadStopsAtItsBoundAndResumes() {
+    void aStalledConsumerDoesNotFillTheReadAhead() {
         StreamClient stalled = world.consumer("a", 1, "key-filter", "k*");
         StreamClient other = world.worker("b", "key-filter", "other");
         world.publish(1, StreamWorld.keys(49_000));
@@ -182,11 +182,10 @@ class KeySharedStreamTest {
         assertThat(other.seen).hasSize(1);
         world.publish(1, StreamWorld.keys(6_000));
         world.publish(1, "other");
-        assertThat(other.seen).hasSize(1);
+        assertThat(other.seen).hasSize(2);
 
         stalled.work();
 
-        assertThat(other.seen).hasSize(2);
         assertThat(stalled.seen).hasSize(55_000);
     }
 

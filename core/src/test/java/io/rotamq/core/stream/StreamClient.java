@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An MQTT 5 client of a {@link StreamWorld} that records what it is sent. */
@@ -48,6 +49,16 @@ final class StreamClient implements Connection {
     final List<String> refused = new ArrayList<>();
 
     @Nullable Consumer<Seen> observer;
+
+    /** Sends PUBACK on receipt, and answers by a publish. */
+    boolean explicit;
+
+    /** The deliveries of an explicit client that it has yet to send PUBACK for. */
+    final List<Seen> unreceived = new ArrayList<>();
+
+    /** The code and reason of each negative PUBACK. */
+    final List<String> refusals = new ArrayList<>();
+
     boolean connected;
     boolean closed;
 
@@ -72,12 +83,14 @@ final class StreamClient implements Connection {
             return Integer.parseInt(payload.substring(payload.lastIndexOf(':') + 1));
         }
 
+        String property(String name) {
+            return UserProperties.valueAt(
+                    publish.properties(),
+                    UserProperties.lastIndexOf(publish.properties(), name.getBytes(UTF_8)));
+        }
+
         int number(String property) {
-            return Integer.parseInt(
-                    UserProperties.valueAt(
-                            publish.properties(),
-                            UserProperties.lastIndexOf(
-                                    publish.properties(), property.getBytes(UTF_8))));
+            return Integer.parseInt(property(property));
         }
 
         int attempt() {
@@ -109,7 +122,12 @@ final class StreamClient implements Connection {
                         ProtocolVersion.MQTT_5, id, expiry == 0, 0, properties, null, null, null));
     }
 
-    void subscribe(String filter, int qos, String... properties) {
+    void subscribe(String filter, int qos, String... given) {
+        String[] properties =
+                explicit
+                        ? Stream.concat(Stream.of(given), Stream.of("settle", "explicit"))
+                                .toArray(String[]::new)
+                        : given;
         client.receive(
                 new Subscribe(
                         1,
@@ -154,6 +172,10 @@ final class StreamClient implements Connection {
     boolean answer() {
         Function<Seen, Answer> decide = behaviour;
         boolean any = false;
+        while (!closed && !unreceived.isEmpty()) {
+            confirmReceipt();
+            any = true;
+        }
         for (Seen each : List.copyOf(unanswered)) {
             Answer answer = decide == null || closed ? Answer.NONE : decide.apply(each);
             if (answer != Answer.NONE) {
@@ -164,8 +186,21 @@ final class StreamClient implements Connection {
         return any;
     }
 
+    void confirmReceipt() {
+        client.receive(
+                new Puback(unreceived.removeFirst().packetId(), ReasonCode.SUCCESS, Details.NONE));
+    }
+
+    void settle(Seen delivery, String payload) {
+        publish(delivery.property("rotamq-settle"), payload, 1, -1);
+    }
+
     void answer(Seen delivery, boolean positive) {
         unanswered.remove(delivery);
+        if (explicit) {
+            settle(delivery, positive ? "done" : "retry");
+            return;
+        }
         client.receive(
                 new Puback(
                         delivery.packetId(),
@@ -213,6 +248,9 @@ final class StreamClient implements Connection {
         if (qos > 0) {
             unanswered.add(delivery);
         }
+        if (qos > 0 && explicit) {
+            unreceived.add(delivery);
+        }
     }
 
     @Override
@@ -220,7 +258,12 @@ final class StreamClient implements Connection {
         switch (packet) {
             case Connack connack -> connected = !connack.reasonCode().isError();
             case Suback suback -> subacks.add(suback);
-            case Puback(var packetId, var code, var _) -> confirm(packetId, code);
+            case Puback(var packetId, var code, var details) -> {
+                if (code.isError()) {
+                    refusals.add(code + ": " + details.reasonString());
+                }
+                confirm(packetId, code);
+            }
             case Pubrec(var packetId, var code, var _) -> confirm(packetId, code);
             default -> {}
         }

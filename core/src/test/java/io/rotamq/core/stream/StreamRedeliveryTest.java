@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.UserProperty;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,7 +83,7 @@ class StreamRedeliveryTest {
     }
 
     @Test
-    void aLateAcknowledgementIsIgnored() {
+    void aLateAcknowledgementOfAJobThatWasSentAgainIsIgnored() {
         world.declare(SubscriptionType.KEY_SHARED, 1);
         StreamClient a =
                 world.consumer("a", 10)
@@ -114,11 +115,17 @@ class StreamRedeliveryTest {
     @Test
     void messagesThatTimeOutEverywhereAreDeadLetteredOnce() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
-        for (int i = 0; i < 12; i++) {
-            world.consumer("c" + i, 32);
-        }
         world.publish(100, "k");
-        world.pass(6_000);
+        StreamClient[] consumers = new StreamClient[12];
+        for (int second = 0; second < 300 && world.status().lag() > 0; second++) {
+            Arrays.setAll(
+                    consumers,
+                    i ->
+                            consumers[i] == null || consumers[i].closed
+                                    ? world.consumer("c" + i, 32)
+                                    : consumers[i]);
+            world.pass(1_000);
+        }
 
         assertThat(world.deadLetters())
                 .extracting(StreamWorld::payload)

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Seeded runs in which shards, logs, clients and time take steps in any order, with churn,
- * rejections, timeouts and crashes. The checks use what clients saw. Repeat one run with {@code
- * -Dstream.seed=N}.
+ * rejections, explicit settlement, timeouts and crashes. The checks use what clients saw. Repeat
+ * one run with {@code -Dstream.seed=N}.
  */
 class StreamSimulationTest {
     private static final int SEEDS =
@@ -142,6 +142,7 @@ class StreamSimulationTest {
         private void join(String id, long expiry) {
             StreamClient client = world.connect(id, 1 + random.nextInt(8), expiry);
             client.observer = seen -> check(client, seen);
+            client.explicit = Math.floorMod(id.hashCode() + partitions, 2) == 0;
             consumers.put(id, client);
             client.subscribe(StreamWorld.GROUP, 1);
         }
@@ -160,7 +161,19 @@ class StreamSimulationTest {
 
         private void answerOne() {
             StreamClient client = consumers.get("c" + random.nextInt(4));
-            if (client != null && !client.unanswered.isEmpty()) {
+            if (client != null
+                    && !client.closed
+                    && !client.unreceived.isEmpty()
+                    && random.nextBoolean()) {
+                client.confirmReceipt();
+            } else if (client != null
+                    && !client.closed
+                    && client.explicit
+                    && !client.unanswered.isEmpty()
+                    && random.nextInt(4) == 0) {
+                client.settle(
+                        pick(client.unanswered), random.nextBoolean() ? "extend" : "nonsense");
+            } else if (client != null && !client.unanswered.isEmpty()) {
                 answer(client, pick(client.unanswered), random.nextInt(6) > 0);
             }
         }

@@ -78,15 +78,7 @@ final class EventView {
             case "forward" -> "to node " + get("peer") + " for " + recipient();
             case "receive" -> "from node " + get("peer") + " for " + recipient();
             case "send" -> sent();
-            case "ack" ->
-                    get("packet")
-                            + " "
-                            + get("packet-id")
-                            + " from "
-                            + client
-                            + " ("
-                            + get("reason")
-                            + ")";
+            case "ack" -> acknowledged(client);
             case "return" ->
                     "back to "
                             + event.path("group").asString("its group")
@@ -211,5 +203,26 @@ final class EventView {
 
     private boolean is(String field) {
         return event.path(field).asBoolean(false);
+    }
+
+    private String acknowledged(String client) {
+        if (event.has("age")) {
+            return client
+                    + " said "
+                    + get("reason")
+                    + " after "
+                    + get("age")
+                    + " ms"
+                    + part(": ", "detail");
+        }
+        return get("packet")
+                + " "
+                + get("packet-id")
+                + " from "
+                + client
+                + " ("
+                + get("reason")
+                + ")"
+                + (event.has("detail") ? "; the job runs until it is settled" : "");
     }
 }

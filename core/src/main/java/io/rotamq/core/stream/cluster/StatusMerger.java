@@ -1,11 +1,13 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.StreamPeers;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,11 +44,13 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
         Set<String> consumers = new LinkedHashSet<>();
         Map<Integer, SubscriptionStatus.Progress> partitions = new TreeMap<>();
         Map<SubscriptionCounter, Long> counts = new EnumMap<>(SubscriptionCounter.class);
+        List<JobStatus> jobs = new ArrayList<>();
         parts.forEach(
                 (node, part) -> {
                     for (SubscriptionStatus status : part.subscriptions()) {
                         if (status.definition().id() == definition.id()) {
                             consumers.addAll(status.consumers());
+                            jobs.add(status.jobs());
                             status.partitions()
                                     .forEach(each -> put(partitions, each.partition(), node, each));
                             status.counts()
@@ -57,7 +61,11 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                     }
                 });
         return new SubscriptionStatus(
-                definition, List.copyOf(consumers), List.copyOf(partitions.values()), counts);
+                definition,
+                List.copyOf(consumers),
+                List.copyOf(partitions.values()),
+                counts,
+                jobs.stream().reduce(JobStatus.NONE, (a, b) -> a.plus(b, definition.type())));
     }
 
     /** A deposed leader may still report the partition. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.JobRules;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,15 @@ public interface ConsumerGroup {
 
     /** Whether messages from before the group became durable are still to be finished. */
     boolean hasBacklog();
+
+    /** Applies the subscription's options to the members of this node. Any thread. */
+    default void configure(JobRules rules) {}
+
+    /** The recent mean job time of this node's members; 0 if unknown. */
+    long jobTimeMicros();
+
+    /** The client identifiers of this node's members that settle explicitly. */
+    Set<String> explicitConsumers();
 
     /** False until every node with consumers has fenced the partition's previous leader. */
     default boolean mayDispatch(int partition) {

@@ -7,14 +7,14 @@ final class ConsumerState {
     final StreamConsumer consumer;
     final long hash;
 
-    /** How many deliveries it has answered. */
-    long answers;
-
     /** A delivery timed out, and it has answered nothing since that was sent. */
     boolean silent;
 
-    /** Its connection is gone or being closed, and a message has been charged with that. */
+    /** Its connection is gone. */
     boolean lost;
+
+    /** A message has been charged with the loss of its connection. */
+    boolean charged;
 
     ConsumerState(StreamConsumer consumer) {
         this.consumer = consumer;

@@ -101,6 +101,23 @@ final class Cursor {
         return removed;
     }
 
+    /**
+     * The lowest offset at or after {@code from} that has been read but not acknowledged, or {@code
+     * none}.
+     */
+    long nextUnacknowledged(long from, long none) {
+        return unacknowledged.ceiling(from, none);
+    }
+
+    boolean isUnacknowledged(long offset) {
+        return unacknowledged.ceiling(offset, -1) == offset;
+    }
+
+    /** The encoded size of the unacknowledged offsets. */
+    int offsetBytes() {
+        return unacknowledged.encodedSize();
+    }
+
     /** The lowest unacknowledged offset. */
     long position() {
         return unacknowledged.ceiling(0, next);

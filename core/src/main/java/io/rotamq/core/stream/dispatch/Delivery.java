@@ -1,10 +1,11 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobResult;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to deliver a record. It ends once, by an outcome or by its timeout. */
-final class Delivery implements DeliveryListener {
+/** One attempt to deliver a record. It ends with its first result. */
+final class Delivery implements JobListener {
     final PartitionDispatcher dispatcher;
     final long offset;
     final ConsumerState consumer;
@@ -14,8 +15,11 @@ final class Delivery implements DeliveryListener {
 
     final long sentAt;
 
-    /** The consumer's count of answers when it was sent. */
-    final long answersBefore;
+    /** The seconds that its message had left when it was sent; negative if it does not expire. */
+    long expiry = -1;
+
+    /** It ended with a timeout, its own or that of another job of its consumer. */
+    boolean timedOut;
 
     boolean ended;
 
@@ -39,11 +43,10 @@ final class Delivery implements DeliveryListener {
         this.consumer = consumer;
         this.key = key;
         this.sentAt = sentAt;
-        this.answersBefore = consumer.answers;
     }
 
     @Override
-    public void settled(DeliveryListener.Outcome outcome) {
-        owner.settled(this, outcome);
+    public void ended(JobResult result) {
+        owner.ended(this, result);
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.Partition;
@@ -32,6 +33,7 @@ public final class DurableSubscription {
 
     private final ConsumerGroup group;
     private final InFlight deliveries;
+    private final long streamId;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /** By partition; null where it is not open on this node. */
@@ -53,6 +55,8 @@ public final class DurableSubscription {
         this.context = new SubscriptionContext(stream, definition, group, loop, this::wake);
         this.byPartition = new PartitionDispatcher[stream.partitions()];
         this.group = group;
+        this.streamId = stream.id();
+        group.configure(JobRules.of(streamId, definition));
         this.deliveries = new InFlight(context, new DeadLetters(context, sink));
     }
 
@@ -149,6 +153,7 @@ public final class DurableSubscription {
     public void update(SubscriptionDefinition definition) {
         boolean retyped = definition.type() != context.definition().type();
         context.define(definition);
+        group.configure(JobRules.of(streamId, definition));
         if (retyped) {
             for (PartitionDispatcher old : List.copyOf(dispatchers)) {
                 old.reader.cursor.rewind();
@@ -234,10 +239,10 @@ public final class DurableSubscription {
         }
     }
 
-    /** Applies timeouts and saves changed cursors. */
+    /** Saves changed cursors. */
     public void tick() {
         context.readClocks();
-        deliveries.expire();
+        dispatchers.forEach(each -> each.retries.sweep());
         dispatchers.forEach(each -> each.reader.saveIfChanged());
         if (awaitsBacklog) {
             wake();
@@ -256,6 +261,7 @@ public final class DurableSubscription {
     public void trimmed(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         if (dispatcher != null && dispatcher.reader.followTrim()) {
+            dispatcher.retries.trimmed();
             dispatcher.rebalance();
             wake();
         }
@@ -298,7 +304,8 @@ public final class DurableSubscription {
                 context.definition(),
                 context.consumers.all().stream().map(each -> each.consumer.clientId()).toList(),
                 dispatchers.stream().map(PartitionDispatcher::progress).toList(),
-                context.counts());
+                context.counts(),
+                JobStatistics.of(context, dispatchers, deliveries));
     }
 
     /** Saves the cursors and stops, so that the disconnects of a shutdown count as no attempts. */

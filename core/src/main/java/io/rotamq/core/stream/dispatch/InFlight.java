@@ -1,13 +1,14 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,77 +48,91 @@ final class InFlight {
         return delivery;
     }
 
-    void settled(Delivery delivery, DeliveryListener.Outcome outcome) {
+    /** The deliveries that have not ended, oldest first. */
+    Stream<Delivery> stream() {
+        return Stream.iterate(oldest, Objects::nonNull, each -> each.next);
+    }
+
+    void ended(Delivery delivery, JobResult result) {
+        JobResult.Kind kind = result.kind();
         ConsumerState consumer = delivery.consumer;
-        boolean answered =
-                outcome == DeliveryListener.Outcome.ACKNOWLEDGED
-                        || outcome == DeliveryListener.Outcome.REJECTED;
-        if (answered) {
-            consumer.answers++;
-            consumer.silent = false;
-        }
+        consumer.silent =
+                kind == JobResult.Kind.UNRESPONSIVE || (consumer.silent && !kind.isAnswer());
         context.wake.run();
         if (!end(delivery)) {
-            if (answered) {
-                context.count(SubscriptionCounter.LATE_ACKS);
-            }
+            late(delivery, result);
             return;
         }
-        switch (outcome) {
-            case ACKNOWLEDGED -> {
-                context.count(SubscriptionCounter.ACKNOWLEDGED);
-                delivery.dispatcher.finish(delivery);
-            }
+        switch (kind) {
+            case ACKNOWLEDGED -> acknowledged(delivery);
             case REJECTED -> rejected(delivery);
-            case LOST -> lost(delivery, FailureReason.DISCONNECTED);
+            case RETRY, DEAD -> {
+                context.count(SubscriptionCounter.REJECTED);
+                fail(delivery, FailureReason.REJECTED, result);
+            }
+            case TIMED_OUT, UNRESPONSIVE -> {
+                context.count(SubscriptionCounter.TIMED_OUT);
+                delivery.timedOut = true;
+                delivery.dispatcher.retries.awaitLateAnswer(delivery);
+                fail(delivery, FailureReason.ACK_TIMEOUT, result);
+            }
+            case STALLED -> {
+                delivery.timedOut = true;
+                delivery.dispatcher.retries.awaitLateAnswer(delivery);
+                releaseUncharged(delivery);
+            }
+            case LOST, RETURNED, EVICTED -> lost(delivery, result);
             case UNSENT -> unsent(delivery);
             case TOO_LARGE -> {
                 context.loop.meter().event(TOO_LARGE, context, describe(delivery));
-                fail(delivery, FailureReason.REJECTED, false);
+                fail(delivery, FailureReason.REJECTED, result);
             }
         }
     }
 
-    /** Ends the attempts that have waited for longer than the acknowledgement timeout. */
-    void expire() {
-        long timeout = context.policy().retry().ackTimeout();
-        for (Delivery first = oldest;
-                first != null && timeout > 0 && context.now - first.sentAt >= timeout;
-                first = oldest) {
-            if (end(first)) {
-                timedOut(first, timeout);
+    private void acknowledged(Delivery delivery) {
+        context.count(SubscriptionCounter.ACKNOWLEDGED);
+        delivery.dispatcher.finish(delivery);
+    }
+
+    /** An answer after the timeout still ends a job that has not been sent again. */
+    private void late(Delivery delivery, JobResult result) {
+        JobResult.Kind kind = result.kind();
+        PartitionDispatcher dispatcher = delivery.dispatcher;
+        boolean ends = kind == JobResult.Kind.ACKNOWLEDGED || kind == JobResult.Kind.DEAD;
+        if (kind.isTimeout()) {
+            delivery.consumer.consumer.supersede(delivery); // by a seek or a change of type
+        } else if (!(dispatcher.retries.answered(delivery)
+                && ends
+                && dispatcher.reclaim(delivery))) {
+            if (kind.isAnswer()) {
+                context.count(SubscriptionCounter.LATE_ACKS);
             }
+        } else if (kind == JobResult.Kind.DEAD) {
+            giveUp(
+                    delivery,
+                    dispatcher.reader.cursor.attempts(delivery.offset).failures(),
+                    FailureReason.REJECTED,
+                    result);
+        } else {
+            acknowledged(delivery);
         }
     }
 
-    private void timedOut(Delivery delivery, long timeout) {
+    /** A node of the first release with streams reports all deliveries as lost, oldest first. */
+    private void lost(Delivery delivery, JobResult result) {
         ConsumerState consumer = delivery.consumer;
-        context.count(SubscriptionCounter.TIMED_OUT);
-        consumer.silent |=
-                !consumer.consumer.answeredSince(
-                        delivery, consumer.answers != delivery.answersBefore);
-        context.wake.run(); // A retry may have been waiting for this consumer.
-        if (!consumer.silent || context.definition().type() == SubscriptionType.SHARED) {
-            fail(delivery, FailureReason.ACK_TIMEOUT, false);
+        consumer.lost = true;
+        if (result.kind() == JobResult.Kind.LOST && !consumer.charged) {
+            consumer.charged = true;
+            fail(delivery, FailureReason.DISCONNECTED, result);
             return;
         }
-        // Its keys or partitions move only when it is gone.
-        if (!consumer.lost) {
-            consumer.consumer.disconnect("no acknowledgement within " + timeout + " ms");
-        }
-        lost(delivery, FailureReason.ACK_TIMEOUT);
+        delivery.timedOut = result.kind() == JobResult.Kind.EVICTED;
+        releaseUncharged(delivery);
     }
 
-    /**
-     * Only a lost consumer's oldest message is charged, or a poison message would take all
-     * prefetched ones with it.
-     */
-    private void lost(Delivery delivery, FailureReason reason) {
-        if (!delivery.consumer.lost) {
-            delivery.consumer.lost = true;
-            fail(delivery, reason, false);
-            return;
-        }
+    private static void releaseUncharged(Delivery delivery) {
         if (delivery.dispatcher.isRetained(delivery.offset)) {
             delivery.dispatcher.reader.cursor.endAttempt(delivery.offset, false);
         }
@@ -142,12 +157,13 @@ final class InFlight {
                         event -> DispatchTrace.describe(event, delivery));
                 delivery.dispatcher.finish(delivery);
             }
-            case REDELIVER -> fail(delivery, FailureReason.REJECTED, false);
-            case DEAD_LETTER -> fail(delivery, FailureReason.REJECTED, true);
+            case REDELIVER -> fail(delivery, FailureReason.REJECTED, JobResult.Kind.RETRY.result());
+            case DEAD_LETTER ->
+                    fail(delivery, FailureReason.REJECTED, JobResult.Kind.DEAD.result());
         }
     }
 
-    private void fail(Delivery delivery, FailureReason reason, boolean giveUp) {
+    private void fail(Delivery delivery, FailureReason reason, JobResult result) {
         DispatchTrace.failed(delivery, reason);
         PartitionDispatcher dispatcher = delivery.dispatcher;
         if (!dispatcher.isRetained(delivery.offset)) {
@@ -156,9 +172,8 @@ final class InFlight {
         }
         int failures = dispatcher.reader.cursor.endAttempt(delivery.offset, true).failures();
         DeliveryPolicy policy = context.policy();
-        if (giveUp || policy.retry().isExhausted(failures)) {
-            deadLetters.giveUp(
-                    delivery, new Failure(failures, reason, delivery.consumer.consumer.clientId()));
+        if (result.kind() == JobResult.Kind.DEAD || policy.retry().isExhausted(failures)) {
+            giveUp(delivery, failures, reason, result);
             return;
         }
         if (failures >= NOTABLE_FAILURES) {
@@ -169,15 +184,24 @@ final class InFlight {
                             context,
                             describe(delivery) + ", failure " + failures + ": " + reason.label());
         }
-        long delay =
+        long backOff =
                 reason == FailureReason.DISCONNECTED
                         ? policy.retry().delayAfter(failures)
                         : policy.backOff(failures);
-        if (delay == 0) {
-            dispatcher.release(delivery);
-        } else {
-            context.after(delay, () -> dispatcher.release(delivery));
-        }
+        dispatcher.retries.releaseAfter(
+                delivery, result.delay() == JobResult.BACK_OFF ? backOff : result.delay());
+    }
+
+    private void giveUp(Delivery delivery, int failures, FailureReason reason, JobResult result) {
+        delivery.dispatcher.retries.supersede(delivery.offset);
+        deadLetters.giveUp(
+                delivery,
+                new Failure(
+                        failures,
+                        reason,
+                        delivery.consumer.consumer.clientId(),
+                        true,
+                        result.detail()));
     }
 
     private static String describe(Delivery delivery) {

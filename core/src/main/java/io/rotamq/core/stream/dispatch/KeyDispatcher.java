@@ -4,22 +4,42 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches {@code key_shared}: only the head of a key's queue is ever in flight, and its owner is
  * chosen each time it becomes available. So a key moves only between two deliveries, and a blocked
- * key delays no other while the read-ahead lasts.
+ * key delays no other. Once half of the read-ahead is used, the records of keys and consumers that
+ * have enough queued are deferred.
  */
 final class KeyDispatcher extends PartitionDispatcher {
     private static final int LISTED_KEYS = 10;
+
+    /** What a key may have queued once half of the read-ahead is used, and at three quarters. */
+    private static final int KEY_QUOTA = 256;
+
+    private static final int LOW_KEY_QUOTA = 8;
+
+    /** The same for the available keys of a consumer. */
+    private static final int OWNER_QUOTA = 1_024;
+
+    private static final int LOW_OWNER_QUOTA = 32;
+
+    /** Bounds the deferred records: 8 million at the least, in 10 MB of heap. */
+    private static final int MAX_CURSOR_BYTES = 2 << 20;
+
+    /** Unread records that are searched for more keys, to advise on scale. */
+    private static final int SAMPLED_RECORDS = 2_048;
 
     private final Map<String, KeyQueue> keys = new HashMap<>();
 
@@ -27,6 +47,10 @@ final class KeyDispatcher extends PartitionDispatcher {
     private final List<PriorityQueue<KeyQueue>> available = new ArrayList<>();
 
     private Set<String> held = Set.of();
+    private final DeferredRecords deferred = new DeferredRecords();
+    private List<ConsumerState> owners = List.of();
+    private int deferredKeys;
+    private int sampledKeys;
 
     KeyDispatcher(
             SubscriptionContext context,
@@ -41,10 +65,16 @@ final class KeyDispatcher extends PartitionDispatcher {
         List<ConsumerState> consumers = context.consumers.all();
         boolean more = false;
         boolean idle = false;
+        DeferredRecords.Gap wanted =
+                skipsUnowned() ? deferred.ofOwner(DeferredRecords.NO_OWNER) : null;
         for (int i = 0; i < consumers.size(); i++) {
             more |= serve(consumers.get(i), available.get(i));
-            idle |= available.get(i).isEmpty() && consumers.get(i).hasCredit();
+            if (available.get(i).isEmpty() && consumers.get(i).hasCredit()) {
+                idle |= deferred.ofOwner(i) == null;
+                wanted = wanted == null ? deferred.ofOwner(i) : wanted;
+            }
         }
+        more |= !deferred.isEmpty() && deferred.scan(isFull() ? null : wanted) && readDeferred();
         return (idle && readOn()) || more;
     }
 
@@ -71,21 +101,111 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     private boolean readOn() {
         for (int i = 0; i < QUANTUM; i++) {
-            StreamRecord record = peek();
+            StreamRecord record = reader.cursor.offsetBytes() < MAX_CURSOR_BYTES ? peek() : null;
             if (record == null) {
                 return false;
             }
             reader.cursor.take();
             String key = record.key();
             KeyQueue queue = keys.get(key);
-            if (queue == null) {
-                begin(new KeyQueue(key, record.offset()), record);
-            } else {
-                queue.add(record.offset());
-                charge(1);
+            boolean tight =
+                    !deferred.isEmpty()
+                            || context.readAhead >= SubscriptionContext.MAX_READ_AHEAD / 2;
+            if (!tight || (gapOf(key) == null && !defer(key, queue, record.offset(), false))) {
+                enqueue(key, queue, record);
             }
         }
         return true;
+    }
+
+    /** Continues the scan of deferred records. */
+    private boolean readDeferred() {
+        for (int i = 0; i < QUANTUM; i++) {
+            long unread = reader.cursor.peek();
+            long offset = reader.cursor.nextUnacknowledged(deferred.scanPosition(), unread);
+            if (offset >= unread) {
+                deferred.endScan(true);
+                break;
+            }
+            StreamRecord record = load(offset);
+            if (record == null) {
+                return false;
+            }
+            readmit(record);
+            if (!deferred.advance(offset)) {
+                break;
+            }
+        }
+        chargeDeferredKeys();
+        return true;
+    }
+
+    private void readmit(StreamRecord record) {
+        String key = record.key();
+        KeyQueue queue = keys.get(key);
+        DeferredRecords.Gap gap = gapOf(key);
+        long offset = record.offset();
+        if (gap == null
+                || !deferred.admits(gap, offset)
+                || (queue != null && offset <= queue.tail())) {
+            return;
+        }
+        if (reader.dropIfExpired(record)) {
+            reader.cursor.acknowledge(offset);
+        } else if (!defer(key, queue, offset, true)) {
+            deferred.drained(key, false);
+            enqueue(key, queue, record);
+        }
+    }
+
+    private DeferredRecords.@Nullable Gap gapOf(String key) {
+        DeferredRecords.Gap own = deferred.ofKey(key);
+        return own != null ? own : deferred.ofOwner(context.consumers.ownerOf(key));
+    }
+
+    /** Defers the record if its key or its consumer has enough queued. */
+    private boolean defer(String key, @Nullable KeyQueue queue, long offset, boolean inScan) {
+        if (context.readAhead < SubscriptionContext.MAX_READ_AHEAD / 2) {
+            return false;
+        }
+        boolean low = context.readAhead >= SubscriptionContext.MAX_READ_AHEAD / 4 * 3;
+        boolean hot = queue != null && queue.queued() >= (low ? LOW_KEY_QUOTA : KEY_QUOTA);
+        boolean ownGap = deferred.ofKey(key) != null;
+        if (hot || (ownGap && queue != null && isFull())) {
+            deferred.deferKey(key, offset, inScan);
+            chargeDeferredKeys();
+            return true;
+        }
+        int owner = context.consumers.ownerOf(key);
+        boolean saturated =
+                owner < 0
+                        ? !skipsUnowned()
+                        : available.get(owner).size() >= (low ? LOW_OWNER_QUOTA : OWNER_QUOTA);
+        if (ownGap || !(saturated || isFull())) {
+            return false;
+        }
+        deferred.deferOwner(owner, offset, inScan);
+        return true;
+    }
+
+    private void chargeDeferredKeys() {
+        charge((deferred.keys() - deferredKeys) * ENTRY_WEIGHT);
+        deferredKeys = deferred.keys();
+    }
+
+    private void enqueue(String key, @Nullable KeyQueue queue, StreamRecord record) {
+        if (queue == null) {
+            begin(new KeyQueue(key, record.offset()), record);
+        } else {
+            queue.add(record.offset());
+            charge(1);
+        }
+    }
+
+    private boolean skipsUnowned() {
+        return !context.consumers.all().isEmpty()
+                && !context.definition().paused()
+                && context.policy().unmatchedKeys() == DeliveryPolicy.UnmatchedKeys.SKIP;
     }
 
     private void begin(KeyQueue queue, StreamRecord record) {
@@ -117,9 +237,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         } else if (owner >= 0) {
             queue.state = KeyQueue.State.AVAILABLE;
             available.get(owner).add(queue);
-        } else if (context.consumers.all().isEmpty()
-                || context.definition().paused()
-                || context.policy().unmatchedKeys() == DeliveryPolicy.UnmatchedKeys.HOLD) {
+        } else if (!skipsUnowned()) {
             queue.state = KeyQueue.State.UNOWNED;
         } else {
             context.drop(SubscriptionCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
@@ -150,12 +268,18 @@ final class KeyDispatcher extends PartitionDispatcher {
         charge(more ? -1 : -ENTRY_WEIGHT);
         if (!more) {
             keys.remove(queue.key);
+            deferred.drained(queue.key, true);
         }
         return more;
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the same list means no change
     void rebalance() {
+        if (owners != context.consumers.all()) {
+            owners = context.consumers.all();
+            deferred.consumersChanged(owners.size());
+        }
         held = context.group.heldKeys(reader.partition.index());
         available.clear();
         context.consumers
@@ -187,15 +311,20 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     SubscriptionStatus.BlockedKeys blockedKeys() {
-        List<KeyQueue> blocked =
-                keys.values().stream()
-                        .filter(queue -> !obstacle(queue).isEmpty())
-                        .sorted(KeyQueue.OLDEST_FIRST)
-                        .toList();
+        PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
+        int blocked = 0;
+        for (KeyQueue queue : keys.values()) {
+            if (!obstacle(queue).isEmpty()) {
+                oldest.add(queue);
+                if (++blocked > LISTED_KEYS) {
+                    oldest.remove();
+                }
+            }
+        }
         return new SubscriptionStatus.BlockedKeys(
-                blocked.size(),
-                blocked.stream()
-                        .limit(LISTED_KEYS)
+                blocked,
+                oldest.stream()
+                        .sorted(KeyQueue.OLDEST_FIRST)
                         .map(
                                 queue ->
                                         new SubscriptionStatus.BlockedKey(
@@ -204,6 +333,44 @@ final class KeyDispatcher extends PartitionDispatcher {
                                                 queue.queued(),
                                                 obstacle(queue)))
                         .toList());
+    }
+
+    @Override
+    boolean withdraw(Delivery delivery) {
+        KeyQueue queue = Objects.requireNonNull(delivery.key);
+        if (!reader.cursor.isUnacknowledged(delivery.offset)) {
+            return false;
+        }
+        available.forEach(each -> each.remove(queue));
+        queue.state = KeyQueue.State.SUSPENDED;
+        return true;
+    }
+
+    /**
+     * The keys that have been read and are not in back-off, and those of the next unread records.
+     */
+    @Override
+    long runnable() {
+        long unread = reader.cursor.peek();
+        long end = Math.min(reader.partition.end(), unread + SAMPLED_RECORDS);
+        if (unread < end && load(unread) == null) {
+            return Math.max(
+                    keys.isEmpty() ? 1 : 0,
+                    keys.size() - suspended() + sampledKeys); // until it is fetched
+        }
+        Set<String> found = new HashSet<>();
+        SubscriptionDefinition definition = context.definition();
+        for (long offset = unread; offset < end; offset++) {
+            StreamRecord record = reader.partition.cached(offset);
+            if (record != null
+                    && record.isFor(definition.id())
+                    && definition.filter().matches(record.topic())
+                    && !keys.containsKey(record.key())) {
+                found.add(record.key());
+            }
+        }
+        sampledKeys = found.size();
+        return (long) keys.size() - suspended() + sampledKeys;
     }
 
     private static String obstacle(KeyQueue queue) {
@@ -218,6 +385,8 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     boolean blocks(String key) {
-        return keys.containsKey(key) || held.contains(key);
+        return keys.containsKey(key)
+                || held.contains(key)
+                || (!deferred.isEmpty() && gapOf(key) != null);
     }
 }

@@ -40,6 +40,10 @@ final class KeyQueue {
         return head;
     }
 
+    long tail() {
+        return from == to ? head : rest[to - 1];
+    }
+
     /** How many offsets are behind the head. */
     int queued() {
         return to - from;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * failover}.
  */
 final class OffsetDispatcher extends PartitionDispatcher {
-    private final PriorityQueue<Delivery> retries =
+    private final PriorityQueue<Delivery> failed =
             new PriorityQueue<>(Comparator.comparingLong(each -> each.offset));
 
     /** Who has the records in flight, for the types with one active consumer. */
@@ -23,6 +23,9 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** A consumer still has a delivery from an earlier leader. */
     private boolean held;
 
+    /** The last delivery was the retry of a timeout. */
+    private boolean retriedLast;
+
     OffsetDispatcher(
             SubscriptionContext context,
             PartitionReader reader,
@@ -33,16 +36,25 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     boolean dispatch() {
-        long head = retries.isEmpty() ? reader.cursor.peek() : retries.element().offset;
-        if (head == waiting && !canSend(retries.isEmpty() ? null : retries.element().consumer)) {
+        long head = failed.isEmpty() ? reader.cursor.peek() : failed.element().offset;
+        if (head == waiting && !canSend(failed.isEmpty() ? null : failed.element().consumer)) {
             return false;
         }
         for (int i = 0; i < QUANTUM; i++) {
-            if (!(retries.isEmpty() ? sendNext() : resend(retries.element()))) {
+            if (!(failed.isEmpty()
+                    ? sendNext()
+                    : (isTurnOfUnread() && sendNext()) || resend(failed.element()))) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Without an order to keep, jobs that time out must not fill every window again. */
+    private boolean isTurnOfUnread() {
+        return retriedLast
+                && failed.element().timedOut
+                && context.definition().type() == SubscriptionType.SHARED;
     }
 
     private boolean sendNext() {
@@ -56,32 +68,34 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         reader.cursor.take();
+        retriedLast = false;
         send(record, consumer, null);
         return true;
     }
 
-    private boolean resend(Delivery failed) {
-        StreamRecord record = load(failed.offset);
+    private boolean resend(Delivery last) {
+        StreamRecord record = load(last.offset);
         if (record == null) {
             return false;
         }
         if (reader.dropIfExpired(record)) {
             removeRetry();
-            reader.cursor.acknowledge(failed.offset);
+            reader.cursor.acknowledge(last.offset);
             return true;
         }
-        ConsumerState consumer = claim(failed.consumer);
+        ConsumerState consumer = claim(last.consumer);
         if (consumer == null) {
             waiting = record.offset();
             return false;
         }
         removeRetry();
+        retriedLast = last.timedOut;
         send(record, consumer, null);
         return true;
     }
 
     private void removeRetry() {
-        retries.remove();
+        failed.remove();
         charge(-ENTRY_WEIGHT);
     }
 
@@ -147,21 +161,35 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     void rebalance() {
         held = !context.group.heldKeys(reader.partition.index()).isEmpty();
-        while (!retries.isEmpty() && !isRetained(retries.element().offset)) {
+        while (!failed.isEmpty() && !isRetained(failed.element().offset)) {
             removeRetry();
         }
     }
 
     @Override
     void requeue(Delivery delivery) {
-        retries.add(delivery);
+        failed.add(delivery);
         charge(ENTRY_WEIGHT);
     }
 
     @Override
+    boolean withdraw(Delivery delivery) {
+        boolean found = failed.remove(delivery);
+        charge(found ? -ENTRY_WEIGHT : 0);
+        return found;
+    }
+
+    @Override
+    long runnable() {
+        long unfinished = reader.cursor.lag(reader.partition.end()) - suspended();
+        if (context.definition().type() == SubscriptionType.SHARED) {
+            return Math.max(0, unfinished);
+        }
+        return inFlight() > 0 || (unfinished > 0 && suspended() == 0) ? 1 : 0;
+    }
+
+    @Override
     boolean blocks(String key) {
-        return !retries.isEmpty()
-                || reader.cursor.peek() < reader.partition.end()
-                || !canSend(null);
+        return !failed.isEmpty() || reader.cursor.peek() < reader.partition.end() || !canSend(null);
     }
 }

@@ -25,6 +25,7 @@ abstract class PartitionDispatcher {
 
     final SubscriptionContext context;
     final PartitionReader reader;
+    final PendingRetries retries;
     private final InFlight deliveries;
     private final DeliveryProperties properties;
     private final Runnable fetched;
@@ -46,6 +47,7 @@ abstract class PartitionDispatcher {
         this.reader = reader;
         this.deliveries = deliveries;
         this.fetched = fetched;
+        this.retries = new PendingRetries(this);
         this.properties = new DeliveryProperties(context.stream(), reader.partition.index());
     }
 
@@ -61,6 +63,12 @@ abstract class PartitionDispatcher {
     /** The record of an ended attempt is available again. */
     abstract void requeue(Delivery delivery);
 
+    /** Undoes {@link #requeue}; false if the record is no longer available. */
+    abstract boolean withdraw(Delivery delivery);
+
+    /** How many workers this partition could keep busy now. */
+    abstract long runnable();
+
     /** The record of an ended attempt needs no further delivery. */
     void finished(Delivery delivery) {}
 
@@ -74,10 +82,12 @@ abstract class PartitionDispatcher {
 
     /** The next unread record; null if there is none now or the read-ahead is used up. */
     final @Nullable StreamRecord peek() {
-        boolean full =
-                readAhead >= MIN_READ_AHEAD
-                        && context.readAhead >= SubscriptionContext.MAX_READ_AHEAD;
-        return full ? null : reader.peek(fetched);
+        return isFull() ? null : reader.peek(fetched);
+    }
+
+    final boolean isFull() {
+        return readAhead >= MIN_READ_AHEAD
+                && context.readAhead >= SubscriptionContext.MAX_READ_AHEAD;
     }
 
     final @Nullable StreamRecord load(long offset) {
@@ -106,10 +116,10 @@ abstract class PartitionDispatcher {
                         properties.of(record, attempt));
         DispatchTrace.chose(this, record.offset(), publish.topic(), to.consumer);
         inFlight++;
-        to.consumer.deliver(
-                reader.partition.index(),
-                publish,
-                deliveries.begin(this, record.offset(), to, key));
+        retries.supersede(record.offset());
+        Delivery delivery = deliveries.begin(this, record.offset(), to, key);
+        delivery.expiry = publish.messageExpiry();
+        to.consumer.deliver(reader.partition.index(), publish, delivery);
     }
 
     /** Suspends the record until {@link #finish} or {@link #release}. */
@@ -132,6 +142,19 @@ abstract class PartitionDispatcher {
         } else if (resume()) {
             requeue(delivery);
         }
+    }
+
+    /** Suspends the record of a timed-out attempt again; false if it has been finished. */
+    final boolean reclaim(Delivery delivery) {
+        if (retries.cancelBackOff(delivery)) {
+            return true;
+        }
+        if (!withdraw(delivery)) {
+            return false;
+        }
+        suspended++;
+        charge(ENTRY_WEIGHT);
+        return true;
     }
 
     private boolean resume() {
@@ -164,6 +187,7 @@ abstract class PartitionDispatcher {
     final void close() {
         charge(-readAhead);
         closed = true;
+        retries.sweep();
     }
 
     final boolean isClosed() {

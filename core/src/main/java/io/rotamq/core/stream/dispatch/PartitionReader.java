@@ -17,6 +17,9 @@ final class PartitionReader {
     /** Records passed over in one call, so that a narrow filter cannot occupy the shard. */
     private static final int MAX_SKIPPED = 256;
 
+    /** A large cursor is saved less often. */
+    private static final int SAVED_BYTES_PER_MILLI = 256;
+
     final Partition partition;
     final Cursor cursor;
     private final SubscriptionContext context;
@@ -25,6 +28,7 @@ final class PartitionReader {
     private boolean saving;
     private long savedRevision = -1;
     private long savedPosition;
+    private long nextSave = Long.MIN_VALUE;
     private boolean dating;
     private long datedOffset = -1;
     private long datedTime = Long.MAX_VALUE;
@@ -121,7 +125,8 @@ final class PartitionReader {
     }
 
     void saveIfChanged() {
-        if (!saving && savedRevision != cursor.revision()) {
+        if (!saving && savedRevision != cursor.revision() && context.now >= nextSave) {
+            nextSave = context.now + cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
             save(Callback.of(_ -> {}, context::storageFailed));
         }
     }

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.job.JobListener;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
@@ -33,16 +33,8 @@ public interface StreamConsumer {
     boolean claim();
 
     /** The listener is called on the stream's shard, possibly before this returns. */
-    void deliver(int partition, Publish publish, DeliveryListener listener);
+    void deliver(int partition, Publish publish, JobListener listener);
 
-    /**
-     * Whether the client has answered anything since it got an unanswered delivery.
-     *
-     * @param seenHere the same for this node's deliveries alone
-     */
-    default boolean answeredSince(DeliveryListener delivery, boolean seenHere) {
-        return seenHere;
-    }
-
-    void disconnect(String reason);
+    /** The message of a delivery that has timed out is no longer this consumer's to settle. */
+    void supersede(JobListener delivery);
 }

@@ -9,13 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retryDelay milliseconds after the first rejection or timeout; doubles with each further
  *     one
+ * @param maxInflight unfinished jobs per consumer; 0 for the size of its session's window
  */
 public record DeliveryPolicy(
-        RetryPolicy retry, long retryDelay, OnReject onReject, UnmatchedKeys unmatchedKeys) {
+        RetryPolicy retry,
+        long retryDelay,
+        OnReject onReject,
+        UnmatchedKeys unmatchedKeys,
+        int maxInflight,
+        Settle settle) {
     public static final DeliveryPolicy DEFAULTS =
             new DeliveryPolicy(RetryPolicy.DEFAULTS, 100, OnReject.DISCARD, UnmatchedKeys.SKIP);
-
-    private static final int MAX_DOUBLINGS = 30;
 
     /** What a negative PUBACK does; MQTT asks for discarding [MQTT-4.8.2-6]. */
     public enum OnReject {
@@ -30,13 +34,29 @@ public record DeliveryPolicy(
         HOLD
     }
 
+    /** What ends the jobs of consumers that do not ask for explicit settlement themselves. */
+    public enum Settle {
+        PUBACK,
+        EXPLICIT
+    }
+
+    /** With the session's window, and settlement by PUBACK. */
+    public DeliveryPolicy(
+            RetryPolicy retry, long retryDelay, OnReject onReject, UnmatchedKeys unmatchedKeys) {
+        this(retry, retryDelay, onReject, unmatchedKeys, 0, Settle.PUBACK);
+    }
+
+    public DeliveryPolicy with(int newMaxInflight, Settle newSettle) {
+        return new DeliveryPolicy(
+                retry, retryDelay, onReject, unmatchedKeys, newMaxInflight, newSettle);
+    }
+
     public @Nullable TopicName deadLetterTopic() {
         return retry.deadLetterTopic();
     }
 
     /** Milliseconds until the next attempt after so many rejections or timeouts. */
     public long backOff(int failures) {
-        return Math.min(
-                retry.maximumDelay(), retryDelay << Math.clamp(failures - 1L, 0, MAX_DOUBLINGS));
+        return retry.backOff(retryDelay, failures);
     }
 }

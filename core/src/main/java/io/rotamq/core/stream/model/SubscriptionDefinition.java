@@ -29,6 +29,10 @@ public record SubscriptionDefinition(
         return new SubscriptionDefinition(id, share, filter, type, start, policy, value);
     }
 
+    public SubscriptionDefinition withPolicy(DeliveryPolicy value) {
+        return new SubscriptionDefinition(id, share, filter, type, start, value, paused);
+    }
+
     SubscriptionDefinition withStart(Position value) {
         return new SubscriptionDefinition(id, share, filter, type, value, policy, paused);
     }

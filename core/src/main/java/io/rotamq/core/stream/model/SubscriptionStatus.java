@@ -9,7 +9,17 @@ public record SubscriptionStatus(
         SubscriptionDefinition definition,
         List<String> consumers,
         List<Progress> partitions,
-        Map<SubscriptionCounter, Long> counts) {
+        Map<SubscriptionCounter, Long> counts,
+        JobStatus jobs) {
+
+    public SubscriptionStatus(
+            SubscriptionDefinition definition,
+            List<String> consumers,
+            List<Progress> partitions,
+            Map<SubscriptionCounter, Long> counts) {
+        this(definition, consumers, partitions, counts, JobStatus.NONE);
+    }
+
     /**
      * Its progress in one partition.
      *
@@ -41,6 +51,10 @@ public record SubscriptionStatus(
      * @param reason {@code unacknowledged}, {@code retry} or {@code no_consumer}
      */
     public record BlockedKey(String key, long offset, int queued, String reason) {}
+
+    public SubscriptionStatus with(JobStatus value) {
+        return new SubscriptionStatus(definition, consumers, partitions, counts, value);
+    }
 
     public long lag() {
         return partitions.stream().mapToLong(Progress::lag).sum();

@@ -59,18 +59,38 @@ public final class UserProperties {
     public static int lastIndexOf(byte[] properties, byte[] name) {
         int found = -1;
         for (int at = 0; at < properties.length; at = next(properties, at)) {
-            if (properties[at] == USER_PROPERTY
-                    && Arrays.equals(
-                            properties,
-                            at + 1 + Short.BYTES,
-                            skip(properties, at + 1),
-                            name,
-                            0,
-                            name.length)) {
+            if (hasName(properties, at, name)) {
                 found = at;
             }
         }
         return found;
+    }
+
+    /**
+     * The properties without the user properties of this name; the same array if there are none.
+     */
+    public static byte[] without(byte[] properties, byte[] name) {
+        if (lastIndexOf(properties, name) < 0) {
+            return properties;
+        }
+        ByteBuffer out = ByteBuffer.allocate(properties.length);
+        for (int at = 0; at < properties.length; at = next(properties, at)) {
+            if (!hasName(properties, at, name)) {
+                out.put(properties, at, next(properties, at) - at);
+            }
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static boolean hasName(byte[] properties, int at, byte[] name) {
+        return properties[at] == USER_PROPERTY
+                && Arrays.equals(
+                        properties,
+                        at + 1 + Short.BYTES,
+                        skip(properties, at + 1),
+                        name,
+                        0,
+                        name.length);
     }
 
     /** The value of the user property that begins at an index. */

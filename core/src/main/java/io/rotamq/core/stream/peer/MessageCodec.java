@@ -1,8 +1,6 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
@@ -21,8 +19,8 @@ import io.rotamq.core.stream.peer.PeerMessage.Purged;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
 import io.rotamq.core.stream.peer.PeerMessage.Request;
-import io.rotamq.core.stream.peer.PeerMessage.Settlement;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
+import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * ignored.
  */
 final class MessageCodec {
-    private static final DeliveryListener.Outcome[] OUTCOMES = DeliveryListener.Outcome.values();
+
     private static final int FIELD_BYTES = 24;
 
     private MessageCodec() {}
@@ -84,7 +82,9 @@ final class MessageCodec {
                                     each ->
                                             writePublish(
                                                     out.number(each.partition()), each.publish()));
-            case Feedback m -> writeFeedback(out.number('d'), m);
+            case Feedback m -> FeedbackCodec.write(out.number('d'), m);
+            case Superseded m ->
+                    out.number('U').number(m.subscription()).number(m.consumer()).number(m.id());
             case Evict m ->
                     out.number('E').number(m.subscription()).number(m.consumer()).text(m.reason());
         }
@@ -113,7 +113,8 @@ final class MessageCodec {
                             in.number(),
                             in.number(),
                             in.list(() -> new Dispatched(in.integer(), readPublish(in))));
-            case 'd' -> readFeedback(in);
+            case 'd' -> FeedbackCodec.read(in);
+            case 'U' -> new Superseded(in.number(), in.number(), in.number());
             case 'E' -> new Evict(in.number(), in.number(), in.text());
             default -> null;
         };
@@ -141,35 +142,6 @@ final class MessageCodec {
                 in.flag(),
                 in.flag(),
                 in.flag());
-    }
-
-    private static void writeFeedback(Encoder out, Feedback feedback) {
-        out.number(feedback.subscription());
-        out.list(
-                feedback.settlements(),
-                each -> out.number(each.consumer()).number(each.id()).constant(each.outcome()));
-        out.list(
-                feedback.allowances(),
-                each ->
-                        out.number(each.consumer())
-                                .number(each.generation())
-                                .number(each.lastSent())
-                                .number(each.limit())
-                                .number(each.answeredAfter()));
-    }
-
-    private static Feedback readFeedback(Decoder in) {
-        return new Feedback(
-                in.number(),
-                in.list(() -> new Settlement(in.number(), in.number(), in.constant(OUTCOMES))),
-                in.list(
-                        () ->
-                                new Allowance(
-                                        in.number(),
-                                        in.number(),
-                                        in.number(),
-                                        in.integer(),
-                                        in.number())));
     }
 
     private static void writePublish(Encoder out, Publish publish) {

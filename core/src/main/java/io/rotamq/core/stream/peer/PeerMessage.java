@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -112,17 +112,18 @@ public sealed interface PeerMessage {
     record Feedback(long subscription, List<Settlement> settlements, List<Allowance> allowances)
             implements OfSubscription {}
 
-    record Settlement(long consumer, long id, DeliveryListener.Outcome outcome) {}
+    record Settlement(long consumer, long id, JobResult result) {}
 
     /**
      * Flow control of one consumer for one leader.
      *
      * @param generation a new one recalls all deliveries after {@code lastSent}
      * @param limit of unsettled deliveries
-     * @param answeredAfter the last delivery sent before the client's latest answer to any leader
      */
-    record Allowance(
-            long consumer, long generation, long lastSent, int limit, long answeredAfter) {}
+    record Allowance(long consumer, long generation, long lastSent, int limit) {}
 
     record Evict(long subscription, long consumer, String reason) implements OfSubscription {}
+
+    /** The message of a delivery that has timed out has gone elsewhere. */
+    record Superseded(long subscription, long consumer, long id) implements OfSubscription {}
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -10,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -32,17 +34,83 @@ public final class StatusCodec {
                             List.of(SubscriptionCounter.values()),
                             counter -> out.number(each.count(counter)));
                 });
+        // Last, since older nodes neither send nor read it.
+        out.list(
+                status.subscriptions(),
+                each -> writeJobs(out.number(each.definition().id()), each.jobs()));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
     public static StreamStatus read(Decoder in, StreamDefinition stream, String node) {
+        long appended = in.number();
+        List<PartitionStatus> partitions = readPartitions(in, node);
+        List<Optional<SubscriptionStatus>> subscriptions =
+                in.list(() -> readSubscription(in, stream));
+        Map<Long, JobStatus> jobs = new HashMap<>();
+        if (in.hasMore()) {
+            in.list(() -> Map.entry(in.number(), readJobs(in)))
+                    .forEach(each -> jobs.put(each.getKey(), each.getValue()));
+        }
         return new StreamStatus(
                 stream,
-                in.number(),
-                readPartitions(in, node),
-                in.list(() -> readSubscription(in, stream)).stream()
+                appended,
+                partitions,
+                subscriptions.stream()
                         .flatMap(Optional::stream)
+                        .map(
+                                each ->
+                                        each.with(
+                                                jobs.getOrDefault(
+                                                        each.definition().id(), JobStatus.NONE)))
                         .toList());
+    }
+
+    private static void writeJobs(Encoder out, JobStatus jobs) {
+        out.number(jobs.jobTimeMicros()).number(jobs.runnable());
+        out.list(
+                jobs.running(),
+                each -> {
+                    out.number(each.partition()).number(each.offset());
+                    writeOptional(out, each.key())
+                            .text(each.consumer())
+                            .number(each.attempt())
+                            .number(each.age());
+                });
+        out.list(
+                jobs.consumers(),
+                each ->
+                        out.text(each.clientId())
+                                .number(each.running())
+                                .number(each.oldestAge())
+                                .flag(each.standby())
+                                .flag(each.explicit()));
+    }
+
+    private static JobStatus readJobs(Decoder in) {
+        return new JobStatus(
+                in.number(),
+                in.number(),
+                in.list(
+                        () ->
+                                new JobStatus.RunningJob(
+                                        in.integer(),
+                                        in.number(),
+                                        in.flag() ? in.text() : null,
+                                        in.text(),
+                                        in.integer(),
+                                        in.number())),
+                in.list(
+                        () ->
+                                new JobStatus.ConsumerJobs(
+                                        in.text(),
+                                        in.integer(),
+                                        in.number(),
+                                        in.flag(),
+                                        in.flag())));
+    }
+
+    private static Encoder writeOptional(Encoder out, @Nullable String text) {
+        return text == null ? out.flag(false) : out.flag(true).text(text);
     }
 
     static void writeSizes(Encoder out, PeerMessage.Sizes sizes) {
@@ -109,11 +177,9 @@ public final class StatusCodec {
 
     private static void writeProgress(Encoder out, Progress progress) {
         out.number(progress.partition()).number(progress.position()).number(progress.lag());
-        String active = progress.activeConsumer();
-        out.number(progress.inFlight()).number(progress.oldestAge()).flag(active != null);
-        if (active != null) {
-            out.text(active);
-        }
+        writeOptional(
+                out.number(progress.inFlight()).number(progress.oldestAge()),
+                progress.activeConsumer());
         out.number(progress.blocked().count());
         out.list(
                 progress.blocked().oldest(),

@@ -127,4 +127,9 @@ public final class StreamPeers {
                 });
         distinctLeaders = Arrays.stream(leaders).filter(Objects::nonNull).distinct().toList();
     }
+
+    /** The identifier of the stream. */
+    public long stream() {
+        return stream;
+    }
 }

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
+import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
 
@@ -24,7 +25,7 @@ public final class ClusterSubscription {
             StreamPeers peers,
             GroupBinding members,
             EventLoop loop) {
-        leaderSide = new RemoteGroup(definition, peers, loop);
+        leaderSide = new RemoteGroup(definition, peers, members, loop);
         consumerSide = new LocalConsumers(definition, peers, members, loop, leaderSide);
     }
 
@@ -67,6 +68,7 @@ public final class ClusterSubscription {
             case Feedback feedback -> leaderSide.receive(from, feedback);
             case Deliveries batch -> consumerSide.receive(from, batch);
             case Evict evict -> consumerSide.evict(evict);
+            case Superseded superseded -> consumerSide.receive(from, superseded);
         }
     }
 }

@@ -2,7 +2,8 @@ package io.rotamq.core.stream.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.MemberConsumer;
 import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.core.stream.peer.Peer;
@@ -11,6 +12,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,8 +42,6 @@ final class ConsumerQueue {
     private long queuedBytes;
     private long sent;
     private long sentAtTick;
-    private long answers;
-    private boolean answered;
 
     /** Free credit is kept for one leader until a delivery arrives, or the next tick. */
     private boolean reserved;
@@ -50,7 +50,7 @@ final class ConsumerQueue {
     interface Listener {
         void sent(Item item);
 
-        void settled(Item item, DeliveryListener.Outcome outcome);
+        void ended(Item item, JobResult result);
     }
 
     /** The deliveries of one leader. */
@@ -58,11 +58,14 @@ final class ConsumerQueue {
         final Peer leader;
         long generation;
         long lastSent;
-        long answeredAfter;
-        long reportedAnswer;
+
         long lastTurn;
         int limit;
         int inFlight;
+
+        /** Whether the leader has had credit in this generation. */
+        boolean granted;
+
         boolean recalled;
         boolean changed;
 
@@ -72,13 +75,13 @@ final class ConsumerQueue {
     }
 
     /** One delivery, queued or in flight. */
-    final class Item implements DeliveryListener {
+    final class Item implements JobListener {
         final long arrivedAt;
         private final Flow flow;
         private final long id;
         private final long epoch;
         private final Dispatched message;
-        private long answersBefore;
+        private boolean overdue;
 
         private Item(Flow flow, long id, Dispatched message, long now) {
             this.flow = flow;
@@ -102,11 +105,6 @@ final class ConsumerQueue {
                     || !flow.leader.equals(peers.leader(message.partition()));
         }
 
-        /** Whether the client has answered another delivery since it got this one. */
-        boolean wasOvertaken() {
-            return answers > answersBefore;
-        }
-
         HeldKey key() {
             byte[] properties = message.publish().properties();
             return new HeldKey(
@@ -115,18 +113,26 @@ final class ConsumerQueue {
                             properties, UserProperties.lastIndexOf(properties, KEY)));
         }
 
-        Settlement settlement(Outcome outcome) {
-            return new Settlement(rank, id, outcome);
+        Settlement settlement(JobResult result) {
+            return new Settlement(rank, id, result);
+        }
+
+        boolean isNamedBy(Peer from, Superseded message) {
+            return id == message.id() && rank == message.consumer() && flow.leader.equals(from);
         }
 
         @Override
-        public void settled(Outcome outcome) {
-            flow.inFlight--;
-            if (outcome == Outcome.ACKNOWLEDGED || outcome == Outcome.REJECTED) {
-                answers++;
-                answered = true;
+        public void ended(JobResult result) {
+            if (!overdue) {
+                flow.inFlight--;
             }
-            listener.settled(this, outcome);
+            overdue = result.kind().isTimeout();
+            if (overdue && !consumer.isExplicit() && flow.limit > 0) {
+                // It still occupies the window. A retry sent ahead would void its late answer.
+                flow.limit--;
+                flow.changed = true;
+            }
+            listener.ended(this, result);
         }
     }
 
@@ -179,17 +185,14 @@ final class ConsumerQueue {
     }
 
     private void drain() {
-        if (answered) {
-            answered = false;
-            flows.values().forEach(flow -> flow.answeredAfter = flow.lastSent);
-        }
+
         while (!queue.isEmpty() && consumer.claim()) {
             Item item = queue.remove();
             queuedBytes -= item.message.size();
             item.flow.inFlight++;
             item.flow.lastSent = item.id;
             item.flow.lastTurn = ++sent;
-            item.answersBefore = answers;
+
             listener.sent(item);
             consumer.deliver(item.message.partition(), item.message.publish(), item);
         }
@@ -210,12 +213,6 @@ final class ConsumerQueue {
         }
         reserved = false;
         sentAtTick = sent;
-        flows.values()
-                .forEach(
-                        flow ->
-                                flow.changed |=
-                                        flow.inFlight > 0
-                                                && flow.answeredAfter > flow.reportedAnswer);
     }
 
     private void grant(Flow flow, int atLeast) {
@@ -224,6 +221,7 @@ final class ConsumerQueue {
         flow.recalled = false;
         if (limit > flow.limit) {
             flow.limit = limit;
+            flow.granted = true;
             flow.changed = true;
         }
     }
@@ -236,7 +234,8 @@ final class ConsumerQueue {
         reserved = false;
         flows.keySet().removeIf(peer -> !peers.isOpen(peer));
         for (Flow flow : flows.values()) {
-            if (flow.limit > 0) {
+            if (flow.granted) {
+                flow.granted = false;
                 flow.generation++;
                 flow.limit = 0;
                 flow.changed = true;
@@ -249,15 +248,10 @@ final class ConsumerQueue {
         for (Flow flow : flows.values()) {
             if (flow.changed) {
                 flow.changed = false;
-                flow.reportedAnswer = flow.answeredAfter;
+
                 sink.accept(
                         flow.leader,
-                        new Allowance(
-                                rank,
-                                flow.generation,
-                                flow.lastSent,
-                                flow.limit,
-                                flow.answeredAfter));
+                        new Allowance(rank, flow.generation, flow.lastSent, flow.limit));
             }
         }
     }

@@ -1,7 +1,8 @@
 package io.rotamq.core.stream.remote;
 
+import io.rotamq.core.job.JobResult;
+import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.stream.GroupBinding;
 import io.rotamq.core.stream.MemberConsumer;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
@@ -15,6 +16,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
+import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The consumers' side of a subscription: announces this node's consumers, gives them the deliveries
@@ -37,6 +40,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private final Map<Long, ConsumerQueue> queues = new LinkedHashMap<>();
     private final Set<ConsumerQueue.Item> inFlight = new LinkedHashSet<>();
     private final Set<ConsumerQueue.Item> held = new LinkedHashSet<>();
+    private final Set<ConsumerQueue.Item> overdue = new LinkedHashSet<>();
     private final Map<Peer, Feedback> feedback = new LinkedHashMap<>();
     private SubscriptionDefinition definition;
     private List<StreamConsumer> connected = List.of();
@@ -61,6 +65,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     }
 
     void start() {
+        group.configure(JobRules.of(peers.stream(), definition));
         group.onChange(flush::request);
         flush.request();
     }
@@ -74,12 +79,14 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     void update(SubscriptionDefinition next) {
         definition = next;
+        group.configure(JobRules.of(peers.stream(), next));
         peersChanged();
     }
 
     void peersChanged() {
         queues.values().forEach(ConsumerQueue::recall);
         held.clear();
+        supersede(ConsumerQueue.Item::isUntracked);
         if (definition.type() != SubscriptionType.SHARED) {
             inFlight.stream().filter(ConsumerQueue.Item::isUntracked).forEach(held::add);
         }
@@ -96,10 +103,22 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         }
     }
 
+    void receive(Peer from, Superseded message) {
+        supersede(item -> item.isNamedBy(from, message));
+    }
+
+    private void supersede(Predicate<ConsumerQueue.Item> which) {
+        for (ConsumerQueue.Item item : overdue.stream().filter(which).toList()) {
+            overdue.remove(item);
+            item.consumer().supersede(item);
+        }
+    }
+
+    /** Only leaders of the first release with streams ask for this. */
     void evict(Evict message) {
         ConsumerQueue queue = queues.get(message.consumer());
         if (queue != null) {
-            queue.consumer.disconnect(message.reason());
+            queue.consumer.evict(message.reason());
         }
     }
 
@@ -109,36 +128,29 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     }
 
     @Override
-    public void settled(ConsumerQueue.Item item, DeliveryListener.Outcome outcome) {
-        inFlight.remove(item);
+    public void ended(ConsumerQueue.Item item, JobResult result) {
+        if (!inFlight.remove(item)) {
+            overdue.remove(item);
+        } else if (result.kind().isTimeout() && item.isUntracked()) {
+            item.consumer().supersede(item);
+        } else if (result.kind().isTimeout()) {
+            overdue.add(item);
+        }
         // Each announcement makes the leaders rebalance, so all but the last wait for the tick.
         heldChanged |= !held.isEmpty() && held.remove(item);
         changed |= (heldChanged && held.isEmpty()) || (stopped && inFlight.isEmpty());
-        boolean shutdown = stopped && outcome == DeliveryListener.Outcome.LOST;
+        boolean shutdown = stopped && result.kind() == JobResult.Kind.LOST;
         feedbackFor(item.leader())
                 .settlements()
-                .add(item.settlement(shutdown ? DeliveryListener.Outcome.UNSENT : outcome));
+                .add(item.settlement(shutdown ? JobResult.Kind.RETURNED.result() : result));
         flush.request();
     }
 
     void tick(long now) {
         queues.values().forEach(queue -> queue.tick(now));
-        long timeout = definition.policy().retry().ackTimeout();
-        for (ConsumerQueue.Item item : List.copyOf(held)) {
-            if (timeout > 0 && now - item.arrivedAt >= timeout) {
-                expire(item, timeout);
-            }
-        }
+
         changed |= heldChanged;
         flush();
-    }
-
-    /** No leader would notice a hung consumer whose window is full of held deliveries. */
-    private void expire(ConsumerQueue.Item item, long timeout) {
-        if (!item.wasOvertaken()) {
-            item.consumer().disconnect("no acknowledgement within " + timeout + " ms");
-        }
-        heldChanged |= held.remove(item);
     }
 
     private void flush() {

@@ -1,7 +1,8 @@
 package io.rotamq.core.stream.remote;
 
+import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.peer.CoalescedTask;
@@ -10,13 +11,15 @@ import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
-import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.mqtt.Publish;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +36,17 @@ final class RemoteConsumer implements StreamConsumer {
     private final CoalescedTask flush;
 
     /** By identifier, in the order of sending. */
-    private final LinkedHashMap<Long, DeliveryListener> unsettled = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, JobListener> unsettled = new LinkedHashMap<>();
+
+    /** The deliveries that have timed out and await their last result. */
+    private final Map<Long, JobListener> overdue = new HashMap<>();
 
     private KeyFilter keys = KeyFilter.ALL_KEYS;
     private List<Dispatched> batch = new ArrayList<>();
     private int batchBytes;
     private long lastId;
     private long generation;
-    private long answeredAfter;
+
     private int limit;
 
     RemoteConsumer(
@@ -87,7 +93,7 @@ final class RemoteConsumer implements StreamConsumer {
     }
 
     @Override
-    public void deliver(int partition, Publish publish, DeliveryListener listener) {
+    public void deliver(int partition, Publish publish, JobListener listener) {
         Dispatched message = new Dispatched(partition, publish);
         unsettled.put(++lastId, listener);
         batch.add(message);
@@ -115,47 +121,51 @@ final class RemoteConsumer implements StreamConsumer {
     }
 
     @Override
-    public boolean answeredSince(DeliveryListener delivery, boolean seenHere) {
-        return unsettled.entrySet().stream()
-                .takeWhile(each -> each.getKey() <= answeredAfter)
-                .anyMatch(each -> each.getValue().equals(delivery));
-    }
-
-    @Override
-    public void disconnect(String reason) {
-        peers.send(peer, new Evict(subscription, rank(), reason));
+    public void supersede(JobListener delivery) {
+        overdue.forEach(
+                (id, each) -> {
+                    if (each.equals(delivery)) {
+                        peers.send(peer, new Superseded(subscription, rank(), id));
+                    }
+                });
     }
 
     void settle(Settlement settlement) {
-        DeliveryListener listener = unsettled.remove(settlement.id());
+        JobListener listener = unsettled.remove(settlement.id());
+        if (listener == null) {
+            listener = overdue.remove(settlement.id());
+        } else if (settlement.result().kind().isTimeout()) {
+            overdue.put(settlement.id(), listener);
+        }
         if (listener != null) {
-            listener.settled(settlement.outcome());
+            listener.ended(settlement.result());
         }
     }
 
     /** A recall returns all unsent deliveries in one step, so that no later one overtakes them. */
     void allow(Allowance allowance) {
         limit = allowance.limit();
-        answeredAfter = allowance.answeredAfter();
+
         if (allowance.generation() == generation) {
             return;
         }
         generation = allowance.generation();
         dropBatch();
         while (!unsettled.isEmpty() && unsettled.lastEntry().getKey() > allowance.lastSent()) {
-            unsettled.pollLastEntry().getValue().settled(DeliveryListener.Outcome.UNSENT);
+            unsettled.pollLastEntry().getValue().ended(JobResult.Kind.UNSENT.result());
         }
     }
 
-    /** The session with its node has ended. */
+    /** The session with its node has ended, which is no job's fault. */
     void lost() {
         limit = 0;
+        overdue.clear();
         while (!unsettled.isEmpty()) {
-            unsettled.pollFirstEntry().getValue().settled(DeliveryListener.Outcome.LOST);
+            unsettled.pollFirstEntry().getValue().ended(JobResult.Kind.RETURNED.result());
         }
     }
 
     boolean isSettled() {
-        return unsettled.isEmpty();
+        return unsettled.isEmpty() && overdue.isEmpty();
     }
 }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteGroup implements ConsumerGroup {
     private final StreamPeers peers;
+    private final ConsumerGroup local;
     private final EventLoop loop;
     private final Map<Peer, NodeView> nodes = new LinkedHashMap<>();
     private final long[] acceptedEpochs;
@@ -49,7 +50,12 @@ final class RemoteGroup implements ConsumerGroup {
     /** The proxies include departed consumers until their deliveries are settled. */
     private record NodeView(Members members, Map<Long, RemoteConsumer> proxies) {}
 
-    RemoteGroup(SubscriptionDefinition definition, StreamPeers peers, EventLoop loop) {
+    RemoteGroup(
+            SubscriptionDefinition definition,
+            StreamPeers peers,
+            ConsumerGroup local,
+            EventLoop loop) {
+        this.local = local;
         this.definition = definition;
         this.peers = peers;
         this.loop = loop;
@@ -69,6 +75,16 @@ final class RemoteGroup implements ConsumerGroup {
     @Override
     public boolean hasBacklog() {
         return backlog;
+    }
+
+    @Override
+    public long jobTimeMicros() {
+        return local.jobTimeMicros();
+    }
+
+    @Override
+    public Set<String> explicitConsumers() {
+        return local.explicitConsumers();
     }
 
     @Override

@@ -93,12 +93,28 @@ public final class SessionTrace {
                 .with(Field.PACKET, packet)
                 .with(Field.PACKET_ID, packetId)
                 .with(Field.REASON, code)
+                .with(Field.DETAIL, isRunning(code) ? "running" : null)
                 .record();
     }
 
     /** The unacknowledged message goes back to its group. */
     public void returned(int packetId, String reason) {
-        event(Step.RETURN).with(Field.PACKET_ID, packetId).with(Field.REASON, reason).record();
+        event(Step.RETURN)
+                .with(Field.PACKET_ID, packetId == 0 ? null : packetId)
+                .with(Field.REASON, reason)
+                .record();
+    }
+
+    /**
+     * The worker has published to the settle topic of a job that is {@code age} milliseconds old.
+     */
+    public void settled(String verb, String detail, long age) {
+        event(Step.ACK)
+                .with(Field.PACKET, "PUBLISH")
+                .with(Field.REASON, verb)
+                .with(Field.DETAIL, detail.isEmpty() ? null : detail)
+                .with(Field.AGE, age)
+                .record();
     }
 
     private EventBuilder event(Step type) {
@@ -121,5 +137,15 @@ public final class SessionTrace {
         byte[] properties = message.publish().properties();
         int at = UserProperties.lastIndexOf(properties, name.getBytes(UTF_8));
         return at < 0 ? "" : UserProperties.valueAt(properties, at);
+    }
+
+    /** Whether an acknowledgement leaves the job to be settled. */
+    private boolean isRunning(ReasonCode code) {
+        return !code.isError()
+                && isFromStream()
+                && UserProperties.decode(message.publish().properties())
+                        .getLast()
+                        .name()
+                        .equals("rotamq-settle");
     }
 }

@@ -104,6 +104,19 @@ final class StreamSubscriptionCommands {
                 description = "skip (default) or hold keys that no consumer's filter matches.")
         private @Nullable String unmatchedKeys;
 
+        @Option(
+                names = "--max-inflight",
+                paramLabel = "N",
+                description = "Unfinished jobs per consumer. 0 (default): session.max-inflight.")
+        private @Nullable String maxInflight;
+
+        @Option(
+                names = "--settle",
+                paramLabel = "MODE",
+                description =
+                        "puback (default), or explicit: every consumer settles by publishing.")
+        private @Nullable String settle;
+
         Declaring(CommandContext context) {
             super(context);
         }
@@ -117,6 +130,8 @@ final class StreamSubscriptionCommands {
             put("on-reject", onReject);
             put("dead-letter-topic", deadLetterTopic);
             put("unmatched-keys", unmatchedKeys);
+            put("max-inflight", maxInflight);
+            put("settle", settle);
             return request;
         }
     }

@@ -130,7 +130,9 @@ final class StreamTables {
                                         "max-retry-delay",
                                         "on-reject",
                                         "dead-letter-topic",
-                                        "unmatched-keys")));
+                                        "unmatched-keys",
+                                        "max-inflight",
+                                        "settle")));
         out.println("Counts: " + text(subscription, "counts"));
         Table cursors =
                 new Table("PARTITION", "POSITION", "LAG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");

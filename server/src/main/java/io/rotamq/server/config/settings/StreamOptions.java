@@ -78,6 +78,14 @@ public final class StreamOptions {
                     "skip",
                     "What happens to a key that no connected consumer's filter matches.");
 
+    private static final Setting<DeliveryPolicy.Settle> SETTLE =
+            Setting.of(
+                    "settle",
+                    ValueTypes.choice(DeliveryPolicy.Settle.class),
+                    "puback",
+                    "`explicit`: every member ends its jobs by a publish, and MQTT 3 members are"
+                            + " refused.");
+
     private static final Schema SUBSCRIPTION =
             Schema.ofEntry(
                     "sharing.",
@@ -92,7 +100,9 @@ public final class StreamOptions {
                             RetryOptions.MAX_RETRY_DELAY,
                             ON_REJECT,
                             RetryOptions.DEAD_LETTER_TOPIC,
-                            UNMATCHED_KEYS));
+                            UNMATCHED_KEYS,
+                            RetryOptions.MAX_INFLIGHT,
+                            SETTLE));
 
     private static final Setting<String> NAME =
             Setting.of(
@@ -234,7 +244,9 @@ public final class StreamOptions {
                         RetryOptions.policy(values),
                         values.get(RETRY_DELAY).toMillis(),
                         values.get(ON_REJECT),
-                        values.get(UNMATCHED_KEYS));
+                        values.get(UNMATCHED_KEYS),
+                        values.get(RetryOptions.MAX_INFLIGHT),
+                        values.get(SETTLE));
         return new SubscriptionDefinition(
                 0, values.get(SHARE), filter, values.get(TYPE), values.get(START), policy, false);
     }
@@ -270,6 +282,8 @@ public final class StreamOptions {
                 RETRY_DELAY.key(), RETRY_DELAY.type().show(Duration.ofMillis(policy.retryDelay())));
         options.put(ON_REJECT.key(), ON_REJECT.type().show(policy.onReject()));
         options.put(UNMATCHED_KEYS.key(), UNMATCHED_KEYS.type().show(policy.unmatchedKeys()));
+        options.put("max-inflight", policy.maxInflight());
+        options.put(SETTLE.key(), SETTLE.type().show(policy.settle()));
         return options;
     }
 

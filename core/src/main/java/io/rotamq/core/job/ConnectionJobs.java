@@ -1,0 +1,138 @@
+package io.rotamq.core.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one connection in all its groups, and their settle topics. Owned by the session's
+ * shard.
+ */
+public final class ConnectionJobs {
+
+    /**
+     * The user property that carries a delivery's settle topic, and announces the feature in
+     * CONNACK.
+     */
+    public static final String PROPERTY = "rotamq-settle";
+
+    /** The answer to a settlement that names no job of its connection. */
+    public static final Refusal NO_SUCH_JOB =
+            new Refusal(
+                    ReasonCode.TOPIC_NAME_INVALID,
+                    "no such job on this connection: it has been settled or sent again, or belongs"
+                            + " to another connection");
+
+    private static final Refusal TOO_LATE =
+            new Refusal(
+                    ReasonCode.TOPIC_NAME_INVALID, "the job has timed out and cannot be extended");
+    private static final String PREFIX = "$SYS/settle/";
+    private static final byte[] SETTLE = PROPERTY.getBytes(UTF_8);
+    private static final byte[] STREAM_ID = "stream-id".getBytes(UTF_8);
+    private static final byte[] ACK_TIMEOUT = "ack-timeout-ms".getBytes(UTF_8);
+
+    private final String prefix;
+    private final List<JobTracker> trackers = new ArrayList<>(1);
+    private final Map<TopicName, Job> explicit = new HashMap<>();
+    private long sequence;
+
+    /** Why a settlement changed nothing. */
+    public record Refusal(ReasonCode code, String reason) {}
+
+    /**
+     * @param token differs between connections, also across nodes and restarts
+     */
+    public ConnectionJobs(long token) {
+        prefix = PREFIX + Long.toUnsignedString(token, Character.MAX_RADIX) + "/";
+    }
+
+    public static boolean isSettleTopic(TopicName topic) {
+        if (!topic.startsWithDollar() || topic.length() < PREFIX.length()) {
+            return false;
+        }
+        for (int i = 0; i < PREFIX.length(); i++) {
+            if (topic.byteAt(i) != PREFIX.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public void add(JobTracker tracker) {
+        trackers.removeIf(JobTracker::isFinished);
+        trackers.add(tracker);
+    }
+
+    /** Applies a worker's settlement; null if it took effect. */
+    public @Nullable Refusal settle(TopicName topic, byte[] payload) {
+        Job job = explicit.get(topic);
+        if (job == null) {
+            return NO_SUCH_JOB;
+        }
+        return switch (Settlement.parse(payload)) {
+            case Settlement.Malformed(String reason) ->
+                    new Refusal(ReasonCode.PAYLOAD_FORMAT_INVALID, reason);
+            case Settlement.Extend(long millis) ->
+                    job.tracker.extend(job, millis) ? null : TOO_LATE;
+            case Settlement.End end -> {
+                job.tracker.settle(job, end);
+                yield null;
+            }
+        };
+    }
+
+    /** The broker ends the connection for a timeout, which has been charged already. */
+    public void evicting() {
+        trackers.forEach(JobTracker::evicting);
+    }
+
+    public void connectionEnded() {
+        trackers.forEach(JobTracker::connectionEnded);
+    }
+
+    /** Gives a job its settle topic, and returns its message with the properties that say so. */
+    Publish register(Job job, Publish publish, JobRules rules) {
+        byte[] topic = (prefix + ++sequence).getBytes(UTF_8);
+        job.settleTopic = TopicName.parse(topic);
+        explicit.put(job.settleTopic, job);
+        byte[] published =
+                UserProperties.without(
+                        UserProperties.without(publish.properties(), SETTLE), ACK_TIMEOUT);
+        byte[] streamId = Long.toString(rules.streamId()).getBytes(UTF_8);
+        byte[] timeout =
+                rules.ackTimeout() == 0 ? null : Long.toString(rules.ackTimeout()).getBytes(UTF_8);
+        ByteBuffer out =
+                ByteBuffer.allocate(
+                        published.length
+                                + UserProperties.size(STREAM_ID, streamId)
+                                + (timeout == null ? 0 : UserProperties.size(ACK_TIMEOUT, timeout))
+                                + UserProperties.size(SETTLE, topic));
+        UserProperties.put(out.put(published), STREAM_ID, streamId);
+        if (timeout != null) {
+            UserProperties.put(out, ACK_TIMEOUT, timeout);
+        }
+        UserProperties.put(out, SETTLE, topic);
+        return new Publish(
+                publish.topic(),
+                publish.payload(),
+                publish.qos(),
+                publish.retain(),
+                false,
+                0,
+                publish.messageExpiry(),
+                out.array());
+    }
+
+    void unregister(Job job) {
+        explicit.remove(job.settleTopic);
+    }
+}

@@ -1,0 +1,78 @@
+package io.rotamq.core.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/** One delivery on a member's connection, until it has both ended and been acknowledged. */
+final class Job implements DeliveryListener {
+
+    static final long NEVER = Long.MIN_VALUE;
+
+    enum State {
+        RUNNING,
+        /** Its timeout has been reported, and a late answer still will be. */
+        OVERDUE,
+        /** Its last result has been reported. */
+        ENDED
+    }
+
+    final JobListener listener;
+    final long sequence;
+    final long sentAt;
+    final TopicName topic;
+    final byte[] properties;
+
+    /** Null if its PUBACK settles it. */
+    @Nullable TopicName settleTopic;
+
+    State state = State.RUNNING;
+    boolean awaitsPuback = true;
+
+    /** When an earlier job last ended. Applies to the jobs behind this one too. */
+    long restartedAt = NEVER;
+
+    long extendedAt = NEVER;
+
+    /** The milliseconds granted at {@link #extendedAt}; 0 for the group's timeout. */
+    int extension;
+
+    /** Neighbours in the order of sending. */
+    @Nullable Job previous;
+
+    @Nullable Job next;
+    final JobTracker tracker;
+
+    Job(JobTracker tracker, JobListener listener, Publish publish, long sequence, long sentAt) {
+        this.tracker = tracker;
+        this.listener = listener;
+        this.topic = publish.topic();
+        this.properties = publish.properties();
+        this.sequence = sequence;
+        this.sentAt = sentAt;
+    }
+
+    @Override
+    public void settled(Outcome outcome) {
+        tracker.acknowledged(this, outcome);
+    }
+
+    /** How often its message has been delivered, this time included. */
+    int attempt() {
+        return Integer.parseInt(property("attempt"));
+    }
+
+    boolean hasMessageOf(Job other) {
+        return property("offset").equals(other.property("offset"))
+                && property("partition").equals(other.property("partition"));
+    }
+
+    private String property(String name) {
+        return UserProperties.valueAt(
+                properties, UserProperties.lastIndexOf(properties, name.getBytes(UTF_8)));
+    }
+}

@@ -1,0 +1,32 @@
+package io.rotamq.core.job;
+
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link JobTracker} needs of its member and connection. Called on the session's shard. */
+public interface JobHost {
+
+    JobRules rules();
+
+    /** Sends a message with a credit that was claimed for it. */
+    void send(Publish publish, DeliveryListener listener);
+
+    /** Passes a result on to the stream's shard. */
+    void report(JobListener listener, JobResult result);
+
+    /** Whether the member has unsubscribed. */
+    boolean hasLeft();
+
+    boolean hasOtherMembers();
+
+    /** Whether the session's window or the member's own limit is used up. */
+    boolean isFull();
+
+    void disconnect(String reason);
+
+    /** Null unless a trace may want the events of that delivery. */
+    @Nullable SessionTrace trace(TopicName topic, byte[] properties);
+}

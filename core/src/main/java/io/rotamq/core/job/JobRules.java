@@ -1,0 +1,29 @@
+package io.rotamq.core.job;
+
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+
+/**
+ * The options of a durable group that its members' connections apply.
+ *
+ * @param ackTimeout in milliseconds; 0 for none
+ * @param maxInflight 0 for the size of the session's window
+ * @param explicit whether every member must settle explicitly
+ * @param ordered whether a member's keys or partitions move only when it is gone
+ */
+public record JobRules(
+        long streamId, long ackTimeout, int maxInflight, boolean explicit, boolean ordered) {
+
+    public static final JobRules NONE = new JobRules(0, 0, 0, false, false);
+
+    public static JobRules of(long streamId, SubscriptionDefinition subscription) {
+        DeliveryPolicy policy = subscription.policy();
+        return new JobRules(
+                streamId,
+                policy.retry().ackTimeout(),
+                policy.maxInflight(),
+                policy.settle() == DeliveryPolicy.Settle.EXPLICIT,
+                subscription.type() != SubscriptionType.SHARED);
+    }
+}

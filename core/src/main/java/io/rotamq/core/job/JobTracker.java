@@ -1,0 +1,316 @@
+package io.rotamq.core.job;
+
+import io.rotamq.core.job.JobResult.Kind;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.retry.LikeliestCause;
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.mqtt.Publish;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs that one connection has from one durable group, in the order of sending. Only here are
+ * the deliveries of all partitions and leaders seen together, so deadlines and blame are decided
+ * here. Owned by the session's shard.
+ *
+ * <p>A job's clock restarts when an earlier job ends, since it may have been waiting behind that
+ * one. A job that a later one has overtaken fails on its own. Of a member that answers nothing only
+ * the oldest job fails, and the others return uncharged.
+ */
+public final class JobTracker {
+
+    private static final long POLL_MILLIS = 50;
+
+    /** Without a timeout, polling only notices that one has been set. */
+    private static final long SLOW_POLL_MILLIS = 1_000;
+
+    /** The job time is a moving average over about this many jobs. */
+    private static final int SMOOTHING = 32;
+
+    private final JobHost host;
+    private final EventLoop loop;
+    private final AtomicLong released = new AtomicLong();
+    private final AtomicLong jobTimeNanos = new AtomicLong();
+    private @Nullable ConnectionJobs connection;
+    private @Nullable Job first;
+    private @Nullable Job last;
+
+    /** The job that timed out while the member was silent, until the member answers anything. */
+    private @Nullable Job suspect;
+
+    private long sequence;
+    private long highestAnswered;
+    private long heardAt;
+    private long timedOutAt;
+    private long measured;
+    private boolean concurrent;
+    private boolean polling;
+    private boolean evicting;
+
+    public JobTracker(JobHost host, EventLoop loop) {
+        this.host = host;
+        this.loop = loop;
+    }
+
+    /** How many jobs have given up their place in {@code max-inflight}; any thread. */
+    public long released() {
+        return released.getAcquire();
+    }
+
+    /** The recent mean time of a job; 0 before the first. Any thread. */
+    public long jobTimeMicros() {
+        return jobTimeNanos.getOpaque() / 1_000;
+    }
+
+    /** Sends a job on the connection that its credit was claimed for. */
+    public void start(ConnectionJobs on, Publish publish, JobListener listener, boolean explicit) {
+        if (connection == null) {
+            connection = on;
+            on.add(this);
+        }
+        Job job = new Job(this, listener, publish, ++sequence, now());
+        job.previous = last;
+        if (last == null) {
+            first = job;
+        } else {
+            last.next = job;
+        }
+        last = job;
+        schedulePoll();
+        host.send(explicit ? on.register(job, publish, host.rules()) : publish, job);
+    }
+
+    /** The message of an overdue job has gone elsewhere, so its settlement no longer counts. */
+    public void supersede(JobListener listener) {
+        for (Job job = first; job != null; job = job.next) {
+            if (job.listener.equals(listener) && job.settleTopic != null) {
+                end(job, Kind.RETURNED.result());
+                return;
+            }
+        }
+    }
+
+    /** The session has finished with the delivery. */
+    void acknowledged(Job job, DeliveryListener.Outcome outcome) {
+        job.awaitsPuback = false;
+        if (job.state == Job.State.ENDED) {
+            unlink(job);
+            return;
+        }
+        switch (outcome) {
+            case ACKNOWLEDGED -> {
+                if (job.settleTopic == null) {
+                    answer(job, Kind.ACKNOWLEDGED.result());
+                }
+            }
+            case REJECTED -> answer(job, Kind.REJECTED.result());
+            case UNSENT -> end(job, Kind.UNSENT.result());
+            case TOO_LARGE -> end(job, Kind.TOO_LARGE.result());
+        }
+    }
+
+    void settle(Job job, Settlement.End settlement) {
+        trace(job, settlement.verb(), settlement.result().detail());
+        answer(job, settlement.result());
+    }
+
+    /** False if its deadline has passed. */
+    boolean extend(Job job, long millis) {
+        if (job.state != Job.State.RUNNING) {
+            return false;
+        }
+        trace(job, "extend", "");
+        heardOf(job);
+        job.extendedAt = heardAt;
+        job.extension = Math.toIntExact(millis);
+        return true;
+    }
+
+    void evicting() {
+        evicting = true;
+    }
+
+    void connectionEnded() {
+        Job blamed = evicting || suspect != null || host.hasLeft() ? null : likeliestCause();
+        Kind others = evicting ? Kind.EVICTED : Kind.RETURNED;
+        for (Job job = first; job != null; job = first) {
+            // The session traces the return of those that it still has.
+            SessionTrace trace = job.awaitsPuback ? null : host.trace(job.topic, job.properties);
+            if (trace != null) {
+                trace.returned(0, "disconnected");
+            }
+            job.awaitsPuback = false;
+            end(job, (job == blamed ? Kind.LOST : others).result());
+        }
+    }
+
+    boolean isFinished() {
+        return first == null && host.hasLeft();
+    }
+
+    private @Nullable Job likeliestCause() {
+        LikeliestCause<Job> cause = new LikeliestCause<>();
+        for (Job job = first; job != null; job = job.next) {
+            if (job.state == Job.State.RUNNING) {
+                cause.consider(job, job.attempt());
+            }
+        }
+        return cause.result();
+    }
+
+    private void answer(Job job, JobResult result) {
+        concurrent |= job.sequence < highestAnswered && job.extendedAt == Job.NEVER;
+        heardOf(job);
+        // The jobs of a serial member have not begun before their predecessor ended.
+        long nanos =
+                (heardAt - (concurrent ? job.sentAt : Math.max(job.sentAt, job.restartedAt)))
+                        * 1_000_000;
+        long mean = jobTimeNanos.getPlain();
+        jobTimeNanos.setOpaque(mean + (nanos - mean) / Math.min(++measured, SMOOTHING));
+        job.restartedAt = heardAt;
+        end(job, result);
+    }
+
+    private void heardOf(Job job) {
+        heardAt = now();
+        highestAnswered = Math.max(highestAnswered, job.sequence);
+        suspect = null;
+    }
+
+    private void end(Job job, JobResult result) {
+        Job.State before = job.state;
+        job.state = Job.State.ENDED;
+        if (!job.awaitsPuback) {
+            unlink(job);
+        }
+        if (before == Job.State.ENDED) {
+            return;
+        }
+        if (job.settleTopic != null && connection != null) {
+            connection.unregister(job);
+        }
+        if (before == Job.State.RUNNING || job.settleTopic == null) {
+            release();
+        }
+        host.report(job.listener, result);
+    }
+
+    private void release() {
+        released.setRelease(released.getPlain() + 1);
+    }
+
+    private void unlink(Job job) {
+        if (job.previous == null) {
+            first = job.next;
+        } else {
+            job.previous.next = job.next;
+        }
+        if (job.next == null) {
+            last = job.previous;
+        } else {
+            job.next.previous = job.previous;
+            job.next.restartedAt = Math.max(job.next.restartedAt, job.restartedAt);
+        }
+        job.previous = null;
+        job.next = null;
+    }
+
+    private void schedulePoll() {
+        if (!polling && first != null) {
+            polling = true;
+            loop.schedule(
+                    now() + (host.rules().ackTimeout() > 0 ? POLL_MILLIS : SLOW_POLL_MILLIS),
+                    this::poll);
+        }
+    }
+
+    private void poll() {
+        polling = false;
+        JobRules rules = host.rules();
+        if (rules.ackTimeout() > 0 && first != null && !evicting && !expire(rules, loop.now())) {
+            host.disconnect("no acknowledgement within " + rules.ackTimeout() + " ms");
+        }
+        schedulePoll();
+    }
+
+    /** Reports the jobs whose deadline has passed; false if only a disconnection frees the rest. */
+    private boolean expire(JobRules rules, long now) {
+        long restartedAt = Job.NEVER;
+        long earlierExtendedAt = Job.NEVER;
+        boolean running = false;
+        for (Job job = first; job != null; job = job.next) {
+            restartedAt = Math.max(restartedAt, job.restartedAt);
+            boolean overtaken = job.sequence < highestAnswered;
+            boolean extended = job.extendedAt != Job.NEVER;
+            long start =
+                    extended
+                            ? job.extendedAt
+                            : Math.max(
+                                    job.sentAt,
+                                    overtaken
+                                            ? restartedAt
+                                            : Math.max(restartedAt, earlierExtendedAt));
+            long allowed = job.extension > 0 ? job.extension : rules.ackTimeout();
+            if (job.state == Job.State.RUNNING && now - start >= allowed) {
+                boolean responsive = extended ? now - heardAt < allowed / 2 : overtaken;
+                if (!timeOut(job, responsive, rules)) {
+                    return false;
+                }
+                restartedAt = Math.max(restartedAt, job.restartedAt);
+            }
+            earlierExtendedAt =
+                    Math.max(
+                            earlierExtendedAt,
+                            job.state == Job.State.RUNNING && extended ? now : Job.NEVER);
+            running |= job.state == Job.State.RUNNING;
+        }
+        return running
+                || !host.isFull()
+                || now - Math.max(timedOutAt, heardAt) < rules.ackTimeout();
+    }
+
+    /** False if the member must be disconnected. */
+    private boolean timeOut(Job job, boolean responsive, JobRules rules) {
+        if (!responsive && suspect != null && !suspect.hasMessageOf(job)) {
+            return false;
+        }
+        timedOutAt = now();
+        if (!responsive || job.extendedAt != Job.NEVER) {
+            job.restartedAt = timedOutAt;
+        }
+        markOverdue(job, responsive ? Kind.TIMED_OUT : Kind.UNRESPONSIVE);
+        if (responsive) {
+            return true;
+        }
+        suspect = job;
+        if (!rules.ordered() && host.hasOtherMembers()) {
+            for (Job behind = job.next; behind != null; behind = behind.next) {
+                if (behind.state == Job.State.RUNNING && behind.extendedAt == Job.NEVER) {
+                    markOverdue(behind, Kind.STALLED);
+                }
+            }
+        }
+        return !rules.ordered();
+    }
+
+    private void markOverdue(Job job, Kind kind) {
+        job.state = Job.State.OVERDUE;
+        if (job.settleTopic != null) {
+            release();
+        }
+        host.report(job.listener, kind.result());
+    }
+
+    private void trace(Job job, String verb, String detail) {
+        SessionTrace trace = host.trace(job.topic, job.properties);
+        if (trace != null) {
+            trace.settled(verb, detail, now() - job.sentAt);
+        }
+    }
+
+    /** The shard's latest reading, so that a job costs no reading of the clock. */
+    private long now() {
+        return loop.meter().latencies().now();
+    }
+}

@@ -1,0 +1,84 @@
+package io.rotamq.core.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.job.JobResult.Kind;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a worker publishes to the settle topic of a job. */
+sealed interface Settlement {
+
+    long MAX_MILLIS = 24 * 3_600_000L;
+
+    /** A longer reason is cut off, since the job is dead whatever its reason. */
+    int MAX_BYTES = 1_024;
+
+    Settlement DONE = new End("done", Kind.ACKNOWLEDGED.result());
+    Pattern DURATION = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,17})?) *(ms|s|m|h)");
+
+    /** Clients close the connection for some of these in a string [MQTT-1.5.4]. */
+    Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{IsNoncharacter_Code_Point}]");
+
+    /** Ends the job. */
+    record End(String verb, JobResult result) implements Settlement {}
+
+    /** Restarts the deadline, with that many milliseconds or, for 0, the group's timeout. */
+    record Extend(long millis) implements Settlement {}
+
+    record Malformed(String reason) implements Settlement {}
+
+    static Settlement parse(byte[] payload) {
+        String text = new String(payload, 0, Math.min(payload.length, MAX_BYTES), UTF_8).strip();
+        if (text.isEmpty() || text.equals("done")) {
+            return DONE;
+        }
+        String[] words = UNPRINTABLE.matcher(text).replaceAll(" ").split(" +", 2);
+        String argument = words.length > 1 ? words[1].strip() : "";
+        return switch (words[0].toLowerCase(Locale.ROOT)) {
+            case "done" -> argument.isEmpty() ? DONE : new Malformed("done takes no argument");
+            case "dead" -> new End("dead", new JobResult(Kind.DEAD, JobResult.BACK_OFF, argument));
+            case "retry" -> retry(argument);
+            case "extend" -> extend(argument);
+            default ->
+                    new Malformed(
+                            "the payload must be done, retry [DELAY], dead [REASON] or extend"
+                                    + " [TIME], without quotes");
+        };
+    }
+
+    private static Settlement retry(String argument) {
+        long delay = argument.isEmpty() ? JobResult.BACK_OFF : millis(argument);
+        return delay < 0 && !argument.isEmpty()
+                ? new Malformed(
+                        "the delay of retry needs a unit (500ms, 30s, 5m, 1h) and is at most 24h")
+                : new End("retry", new JobResult(Kind.RETRY, delay, ""));
+    }
+
+    private static Settlement extend(String argument) {
+        long millis = argument.isEmpty() ? 0 : millis(argument);
+        return millis <= 0 && !argument.isEmpty()
+                ? new Malformed(
+                        "the time of extend needs a unit (500ms, 30s, 5m, 1h) and is from 1ms to"
+                                + " 24h")
+                : new Extend(millis);
+    }
+
+    /** Negative unless the text is a duration within the limit. */
+    private static long millis(String text) {
+        Matcher match = DURATION.matcher(text.toLowerCase(Locale.ROOT));
+        if (!match.matches()) {
+            return -1;
+        }
+        long unit =
+                switch (match.group(2)) {
+                    case "ms" -> 1;
+                    case "s" -> 1_000;
+                    case "m" -> 60_000;
+                    default -> 3_600_000;
+                };
+        long millis = Math.round(Double.parseDouble(match.group(1)) * unit);
+        return millis > MAX_MILLIS ? -1 : millis;
+    }
+}

@@ -1,0 +1,207 @@
+package io.rotamq.core.stream.dispatch;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a {@code key_shared} partition that were passed over because their key or their
+ * consumer had enough queued. They cost one bit each in the cursor, and are read again by a scan
+ * when they are needed. So a hot key or a slow consumer cannot fill the read-ahead.
+ *
+ * <p>The queued offsets of a key are always its oldest unacknowledged ones. A key's own gap says
+ * where its others begin; without one, the gap of its consumer does.
+ */
+final class DeferredRecords {
+
+    /** Stands for the owner of keys that no consumer takes. */
+    static final int NO_OWNER = -1;
+
+    /** After so many records a scan gives other gaps a turn. */
+    private static final int MAX_SCAN = 65_536;
+
+    private final Map<String, Gap> byKey = new HashMap<>();
+
+    /** By the consumer's index plus one. */
+    private @Nullable Gap[] byOwner = new Gap[1];
+
+    private int ownerGaps;
+
+    /** The gaps of keys that have nothing queued. */
+    private final Deque<Gap> drained = new ArrayDeque<>();
+
+    /** The gap that the running scan was begun for; null between scans. */
+    private @Nullable Gap requester;
+
+    private long scanStart;
+    private long scanPosition;
+    private long scanNumber;
+    private int scanned;
+
+    /** The deferred records of one key or consumer: all unacknowledged ones from an offset on. */
+    static final class Gap {
+        private long from;
+
+        /** The scan in which it was last refused a record. */
+        private long closedIn = -1;
+
+        private boolean drained;
+        private boolean listed;
+
+        private Gap(long from) {
+            this.from = from;
+        }
+    }
+
+    boolean isEmpty() {
+        return ownerGaps == 0 && byKey.isEmpty();
+    }
+
+    int keys() {
+        return byKey.size();
+    }
+
+    @Nullable Gap ofKey(String key) {
+        return byKey.isEmpty() ? null : byKey.get(key);
+    }
+
+    @Nullable Gap ofOwner(int owner) {
+        return byOwner[owner + 1];
+    }
+
+    /** Defers a key's records from this one on, for the rest of the scan if that has met it. */
+    void deferKey(String key, long offset, boolean inScan) {
+        defer(byKey.computeIfAbsent(key, _ -> new Gap(offset)), offset, inScan);
+    }
+
+    /** The same for a consumer's records. */
+    void deferOwner(int owner, long offset, boolean inScan) {
+        Gap gap = byOwner[owner + 1];
+        if (gap == null) {
+            gap = new Gap(offset);
+            byOwner[owner + 1] = gap;
+            ownerGaps++;
+        }
+        defer(gap, offset, inScan);
+    }
+
+    private void defer(Gap gap, long offset, boolean inScan) {
+        gap.from = offset;
+        if (inScan) {
+            gap.closedIn = scanNumber;
+        }
+    }
+
+    /** Notes whether a key has nothing queued, and so needs a scan. */
+    void drained(String key, boolean empty) {
+        Gap gap = ofKey(key);
+        if (gap != null) {
+            gap.drained = empty;
+            list(gap);
+        }
+    }
+
+    private void list(Gap gap) {
+        if (gap.drained && !gap.listed) {
+            gap.listed = true;
+            drained.add(gap);
+        }
+    }
+
+    /** Keys may have moved, so every consumer gets the earliest gap that any had. */
+    void consumersChanged(int consumers) {
+        if (requester != null) {
+            endScan(false);
+        }
+        long from =
+                Arrays.stream(byOwner)
+                        .filter(Objects::nonNull)
+                        .mapToLong(gap -> gap.from)
+                        .min()
+                        .orElse(-1);
+        byOwner = new Gap[consumers + 1];
+        ownerGaps = 0;
+        for (int owner = NO_OWNER; from >= 0 && owner < consumers; owner++) {
+            deferOwner(owner, from, false);
+        }
+    }
+
+    /**
+     * Whether a scan is running, after beginning one for a drained key or else for {@code wanted}.
+     */
+    boolean scan(@Nullable Gap wanted) {
+        while (requester == null && !drained.isEmpty()) {
+            Gap gap = drained.remove();
+            gap.listed = false;
+            if (gap.drained) {
+                begin(gap);
+            }
+        }
+        if (requester == null && wanted != null) {
+            begin(wanted);
+        }
+        return requester != null;
+    }
+
+    private void begin(Gap gap) {
+        requester = gap;
+        scanStart = gap.from;
+        scanPosition = gap.from;
+        scanned = 0;
+        scanNumber++;
+    }
+
+    long scanPosition() {
+        return scanPosition;
+    }
+
+    /** Whether the scan may queue this record of the gap: it has passed over no earlier one. */
+    boolean admits(Gap gap, long offset) {
+        return isOpen(gap) && gap.from <= offset;
+    }
+
+    private boolean isOpen(Gap gap) {
+        return gap.from >= scanStart && gap.closedIn != scanNumber;
+    }
+
+    /** Moves the scan past a record; false if that ends it. */
+    boolean advance(long offset) {
+        scanPosition = offset + 1;
+        if (++scanned < MAX_SCAN && isOpen(Objects.requireNonNull(requester))) {
+            return true;
+        }
+        endScan(false);
+        return false;
+    }
+
+    /**
+     * @param complete it has reached the unread records, so its open gaps are gone
+     */
+    void endScan(boolean complete) {
+        Gap served = Objects.requireNonNull(requester);
+        requester = null;
+        byKey.values().removeIf(gap -> covered(gap, complete));
+        for (int i = 0; i < byOwner.length; i++) {
+            Gap gap = byOwner[i];
+            if (gap != null && covered(gap, complete)) {
+                byOwner[i] = null;
+                ownerGaps--;
+            }
+        }
+        list(served);
+    }
+
+    /** Shortens a gap by what the scan has covered; true if nothing is left of it. */
+    private boolean covered(Gap gap, boolean complete) {
+        if (!isOpen(gap)) {
+            return false;
+        }
+        gap.from = Math.max(gap.from, scanPosition);
+        gap.drained &= !complete;
+        return complete;
+    }
+}

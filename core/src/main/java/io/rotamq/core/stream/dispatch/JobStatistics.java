@@ -1,0 +1,67 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Describes the jobs of a subscription in this node's partitions. */
+final class JobStatistics {
+
+    private JobStatistics() {}
+
+    static JobStatus of(
+            SubscriptionContext context,
+            List<PartitionDispatcher> dispatchers,
+            InFlight deliveries) {
+        long now = context.loop.now();
+        List<Delivery> running =
+                deliveries.stream().filter(each -> !each.dispatcher.isClosed()).toList();
+        Map<ConsumerState, List<Delivery>> byConsumer =
+                running.stream().collect(Collectors.groupingBy(each -> each.consumer));
+        Set<ConsumerState> active =
+                dispatchers.stream()
+                        .map(PartitionDispatcher::activeConsumer)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet());
+        Set<String> explicit = context.group.explicitConsumers();
+        SubscriptionType type = context.definition().type();
+        boolean hasStandby =
+                type == SubscriptionType.EXCLUSIVE || type == SubscriptionType.FAILOVER;
+        long runnable =
+                context.definition().paused()
+                        ? 0
+                        : dispatchers.stream().mapToLong(PartitionDispatcher::runnable).sum();
+        return new JobStatus(
+                context.group.jobTimeMicros(),
+                type == SubscriptionType.EXCLUSIVE ? Math.min(1, runnable) : runnable,
+                running.stream().limit(JobStatus.LISTED).map(each -> describe(each, now)).toList(),
+                context.consumers.all().stream()
+                        .map(
+                                each -> {
+                                    List<Delivery> own = byConsumer.getOrDefault(each, List.of());
+                                    String clientId = each.consumer.clientId();
+                                    return new JobStatus.ConsumerJobs(
+                                            clientId,
+                                            own.size(),
+                                            own.isEmpty() ? 0 : now - own.getFirst().sentAt,
+                                            hasStandby && !active.contains(each),
+                                            explicit.contains(clientId));
+                                })
+                        .toList());
+    }
+
+    private static JobStatus.RunningJob describe(Delivery delivery, long now) {
+        PartitionReader reader = delivery.dispatcher.reader;
+        return new JobStatus.RunningJob(
+                reader.partition.index(),
+                delivery.offset,
+                delivery.key == null ? null : delivery.key.key,
+                delivery.consumer.consumer.clientId(),
+                reader.cursor.attempts(delivery.offset).deliveries() + 1,
+                now - delivery.sentAt);
+    }
+}

@@ -1,0 +1,84 @@
+package io.rotamq.core.stream.dispatch;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The failed deliveries of one partition that are in back-off, or may yet get a late answer. */
+final class PendingRetries {
+
+    private final PartitionDispatcher dispatcher;
+    private final TreeMap<Long, Delivery> backingOff = new TreeMap<>();
+
+    /** Those that have timed out, until their record is sent again or finished. */
+    private final Map<Long, Delivery> overdue = new HashMap<>();
+
+    PendingRetries(PartitionDispatcher dispatcher) {
+        this.dispatcher = dispatcher;
+    }
+
+    /** The back-off ends early if the message expires, since it holds up its key. */
+    void releaseAfter(Delivery delivery, long delay) {
+        SubscriptionContext context = dispatcher.context;
+        long millis =
+                delivery.expiry < 0
+                        ? delay
+                        : Math.min(
+                                delay,
+                                delivery.sentAt + delivery.expiry * 1_000 - context.loop.now());
+        if (millis <= 0) {
+            dispatcher.release(delivery);
+            return;
+        }
+        backingOff.put(delivery.offset, delivery);
+        context.after(
+                millis,
+                () -> {
+                    if (cancelBackOff(delivery)) {
+                        dispatcher.release(delivery);
+                    }
+                });
+    }
+
+    /** False if it is not in back-off. */
+    boolean cancelBackOff(Delivery delivery) {
+        return backingOff.remove(delivery.offset, delivery);
+    }
+
+    /** Ends the back-off of the records that retention has removed. */
+    void trimmed() {
+        while (!backingOff.isEmpty() && !dispatcher.isRetained(backingOff.firstKey())) {
+            dispatcher.finish(backingOff.pollFirstEntry().getValue());
+        }
+    }
+
+    void awaitLateAnswer(Delivery delivery) {
+        overdue.put(delivery.offset, delivery);
+    }
+
+    /** Notes the last result of a delivery; false if it has been superseded. */
+    boolean answered(Delivery delivery) {
+        return overdue.remove(delivery.offset, delivery);
+    }
+
+    /** The record is sent again or given up, so that a late answer no longer counts. */
+    void supersede(long offset) {
+        Delivery late = overdue.isEmpty() ? null : overdue.remove(offset);
+        if (late != null) {
+            late.consumer.consumer.supersede(late);
+        }
+    }
+
+    /** Supersedes the deliveries whose record has expired or was skipped, or all after closing. */
+    void sweep() {
+        if (!overdue.isEmpty()) {
+            List.copyOf(overdue.keySet()).stream()
+                    .filter(
+                            offset ->
+                                    dispatcher.isClosed()
+                                            || !dispatcher.reader.cursor.isUnacknowledged(offset))
+                    .forEach(this::supersede);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.rotamq.core.stream.model;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of a durable subscription at one moment. Internal.
+ *
+ * @param jobTimeMicros the recent mean time that a job takes its consumer; 0 if unknown
+ * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
+ * @param running the oldest jobs, at most {@link #LISTED}
+ */
+public record JobStatus(
+        long jobTimeMicros, long runnable, List<RunningJob> running, List<ConsumerJobs> consumers) {
+
+    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of());
+    public static final int LISTED = 50;
+
+    /**
+     * A delivery that has not been settled.
+     *
+     * @param key null unless the type is {@code key_shared}
+     * @param age milliseconds since it was sent
+     */
+    public record RunningJob(
+            int partition,
+            long offset,
+            @Nullable String key,
+            String consumer,
+            int attempt,
+            long age) {}
+
+    /**
+     * The jobs of one consumer.
+     *
+     * @param oldestAge milliseconds since its oldest job was sent
+     * @param standby whether it is the active consumer of no partition, for the types that have one
+     * @param explicit whether it settles explicitly
+     */
+    public record ConsumerJobs(
+            String clientId, int running, long oldestAge, boolean standby, boolean explicit) {
+        private ConsumerJobs plus(ConsumerJobs other) {
+            return new ConsumerJobs(
+                    clientId,
+                    running + other.running,
+                    Math.max(oldestAge, other.oldestAge),
+                    standby && other.standby,
+                    explicit || other.explicit);
+        }
+    }
+
+    /** Adds the part of another node. The slower node's job time stands for both. */
+    public JobStatus plus(JobStatus other, SubscriptionType type) {
+        Map<String, ConsumerJobs> byId = new LinkedHashMap<>();
+        Stream.concat(consumers.stream(), other.consumers.stream())
+                .forEach(each -> byId.merge(each.clientId, each, ConsumerJobs::plus));
+        return new JobStatus(
+                Math.max(jobTimeMicros, other.jobTimeMicros),
+                type == SubscriptionType.EXCLUSIVE
+                        ? Math.max(runnable, other.runnable)
+                        : runnable + other.runnable,
+                Stream.concat(running.stream(), other.running.stream())
+                        .sorted(Comparator.comparingLong(RunningJob::age).reversed())
+                        .limit(LISTED)
+                        .toList(),
+                List.copyOf(byId.values()));
+    }
+}

@@ -1,0 +1,89 @@
+package io.rotamq.core.stream.peer;
+
+import io.rotamq.core.job.JobResult;
+import io.rotamq.core.job.JobResult.Kind;
+import io.rotamq.core.stream.peer.PeerMessage.Allowance;
+import io.rotamq.core.stream.peer.PeerMessage.Feedback;
+import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import java.util.List;
+
+/**
+ * Encodes {@link Feedback}. The first release with streams knows five kinds of result, so each
+ * result is written as the nearest of those, and the exact ones follow where it does not read.
+ */
+final class FeedbackCodec {
+
+    private static final Kind[] KINDS = Kind.values();
+
+    private FeedbackCodec() {}
+
+    static void write(Encoder out, Feedback feedback) {
+        List<Settlement> all = feedback.settlements();
+        out.number(feedback.subscription());
+        out.list(
+                all,
+                each ->
+                        out.number(each.consumer())
+                                .number(each.id())
+                                .constant(nearest(each.result().kind())));
+        // The last number was for timeouts, which leaders no longer decide.
+        out.list(
+                feedback.allowances(),
+                each ->
+                        out.number(each.consumer())
+                                .number(each.generation())
+                                .number(each.lastSent())
+                                .number(each.limit())
+                                .number(0));
+        for (int i = 0; i < all.size(); i++) {
+            JobResult result = all.get(i).result();
+            if (result.kind() != nearest(result.kind())) {
+                out.number(i)
+                        .constant(result.kind())
+                        .number(result.delay() + 1)
+                        .text(result.detail());
+            }
+        }
+    }
+
+    static Feedback read(Decoder in) {
+        long subscription = in.number();
+        List<Settlement> all =
+                in.list(
+                        () ->
+                                new Settlement(
+                                        in.number(), in.number(), in.constant(KINDS).result()));
+        List<Allowance> allowances = in.list(() -> readAllowance(in));
+        while (in.hasMore()) {
+            int index = in.integer();
+            if (index >= all.size()) {
+                throw new IllegalArgumentException("no settlement " + index);
+            }
+            Settlement nearest = all.get(index);
+            all.set(
+                    index,
+                    new Settlement(
+                            nearest.consumer(),
+                            nearest.id(),
+                            new JobResult(in.constant(KINDS), in.number() - 1, in.text())));
+        }
+        return new Feedback(subscription, all, allowances);
+    }
+
+    private static Allowance readAllowance(Decoder in) {
+        Allowance allowance = new Allowance(in.number(), in.number(), in.number(), in.integer());
+        in.number();
+        return allowance;
+    }
+
+    /**
+     * {@code TOO_LARGE} is a failed attempt whatever {@code on-reject} says, so nothing is lost.
+     */
+    private static Kind nearest(Kind kind) {
+        return switch (kind) {
+            case ACKNOWLEDGED, REJECTED, LOST, UNSENT, TOO_LARGE -> kind;
+            case RETURNED, EVICTED, STALLED -> Kind.UNSENT;
+            case TIMED_OUT, UNRESPONSIVE, RETRY, DEAD -> Kind.TOO_LARGE;
+        };
+    }
+}

@@ -1,0 +1,185 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ParameterizedClass(name = "cluster: {0}")
+@ValueSource(booleans = {false, true})
+class JobDeadlineTest {
+    private final StreamWorld world;
+
+    JobDeadlineTest(boolean cluster) {
+        world = cluster ? new StreamCluster() : new StreamWorld();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void timeBehindEarlierJobsDoesNotCount(SubscriptionType type) {
+        world.declare(type, 4, StreamWorld.policy(1_000, 3));
+        StreamClient a = world.consumer("a", 32);
+        world.publish(1, StreamWorld.keys(100));
+        for (int i = 0; i < 100; i++) {
+            world.pass(400);
+            a.answer(a.unanswered.getFirst(), true);
+        }
+        world.pass(300);
+
+        assertThat(a.seen).hasSize(100);
+        assertThat(world.status().lag()).isZero();
+        assertThat(world.status().jobs().jobTimeMicros()).isBetween(350_000L, 450_000L);
+    }
+
+    @Test
+    void unansweredJobsDoNotKeepOthersFromAWorker() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.publish(40, "bad");
+        world.publish(10, "good");
+        List<String> done = new ArrayList<>();
+        StreamClient a = null;
+        for (int second = 0; second < 8; second++) {
+            if (a == null || a.closed) {
+                a = world.consumer("a", 32);
+                a.work(
+                        seen ->
+                                seen.key().equals("good") && done.add(seen.payload())
+                                        ? Answer.ACK
+                                        : Answer.NONE);
+            }
+            world.pass(1_000);
+        }
+
+        assertThat(done).hasSize(10).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHungWorkerCostsOnlyItsOldestJobAnAttempt(SubscriptionType type) {
+        world.declare(type, 1, StreamWorld.policy(1_000, 1));
+        StreamClient hung = world.consumer("a", 10);
+        world.publish(1, StreamWorld.keys(20));
+        world.pass(2_500);
+        assertThat(hung.closed).isTrue();
+
+        StreamClient b = world.worker("b");
+        world.pass(500);
+
+        assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("k0:0");
+        assertThat(b.seen).hasSize(19);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLateAcknowledgementCompletesAJobThatWasNotSentAgain(SubscriptionType type) {
+        world.declare(
+                type,
+                1,
+                new DeliveryPolicy(
+                        new RetryPolicy(1_000, 0, 60_000, null),
+                        5_000,
+                        DeliveryPolicy.OnReject.DISCARD,
+                        DeliveryPolicy.UnmatchedKeys.SKIP));
+        StreamClient a =
+                world.consumer("a", 10)
+                        .work(seen -> seen.payload().equals("slow:0") ? Answer.NONE : Answer.ACK);
+        world.publish(1, "slow", "other");
+        world.pass(2_000);
+        world.publish(1, "slow");
+
+        a.work();
+        world.pass(300);
+        assertThat(world.status().lag()).isZero();
+        world.pass(6_000);
+
+        assertThat(a.payloads()).containsExactly("slow:0", "other:0", "slow:1");
+        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isEqualTo(1);
+    }
+
+    @Test
+    void aJobThatTimedOutCanBeAcknowledgedWhileItWaitsForCredit() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
+        StreamClient a = world.consumer("a", 2);
+        world.publish(1, "slow", "quick", "next");
+        world.pass(600);
+        a.answer(a.seen.get(1), true);
+        world.pass(800);
+
+        a.work();
+        world.pass(500);
+
+        assertThat(a.payloads()).containsExactly("slow:0", "quick:0", "next:0");
+        assertThat(world.status().lag()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KEY_SHARED", "FAILOVER"})
+    void aMessageThatRetentionRemovesInBackOffFreesItsKey(SubscriptionType type) {
+        DeliveryPolicy slowRetry =
+                new DeliveryPolicy(
+                        RetryPolicy.DEFAULTS,
+                        40_000,
+                        DeliveryPolicy.OnReject.REDELIVER,
+                        DeliveryPolicy.UnmatchedKeys.SKIP);
+        world.declare(
+                StreamWorld.stream(
+                        1,
+                        new Retention(2_000, 0, 0, false),
+                        StreamWorld.subscription("billing", type, slowRetry)));
+        StreamClient a =
+                world.consumer("a", 10)
+                        .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);
+        world.publish(1, "k");
+        world.pass(5_000);
+
+        world.publish(1, "k");
+        world.pass(300);
+
+        assertThat(a.payloads()).containsExactly("k:0", "k:1");
+    }
+
+    @Test
+    void aMessageThatExpiresInBackOffFreesItsKey() {
+        world.declare(
+                SubscriptionType.KEY_SHARED,
+                1,
+                new DeliveryPolicy(
+                        RetryPolicy.DEFAULTS,
+                        40_000,
+                        DeliveryPolicy.OnReject.REDELIVER,
+                        DeliveryPolicy.UnmatchedKeys.SKIP));
+        StreamClient a =
+                world.consumer("a", 10)
+                        .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);
+        world.connect("p", 1, 0).publish("orders/k", world.next("k"), 1, 2);
+        world.pass(300);
+        world.publish(1, "k");
+
+        world.pass(3_000);
+
+        assertThat(a.payloads()).containsExactly("k:0", "k:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SHARED,200", "KEY_SHARED,40", "FAILOVER,4", "EXCLUSIVE,1"})
+    void saysHowManyWorkersCouldBeBusyAlsoWithoutAny(SubscriptionType type, long workers) {
+        world.declare(type, 4);
+        world.publish(5, StreamWorld.keys(40));
+        world.status();
+        world.pass(300);
+
+        assertThat(world.status().jobs().runnable()).isEqualTo(workers);
+    }
+}
