@@ -11,6 +11,7 @@ groups:
         expr: >-
           sum by (job, share, filter) (rotamq_share_group_backlog_messages) > 0
           and sum by (job, share, filter) (rotamq_share_group_connected_members) == 0
+          unless max by (job, share, filter) (rotamq_share_group_paused) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -40,6 +41,26 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} has new dead letters.
+      - alert: RotaMQGroupLagging
+        expr: >-
+          max by (job, share, filter) (rotamq_share_group_oldest_job_seconds) > 300
+          and on (job, share, filter) rotamq_share_group_info{stream=""}
+          unless max by (job, share, filter) (rotamq_share_group_paused) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Plain group $share/{{ $labels.share }}/{{ $labels.filter }} is {{ $value | humanizeDuration }} behind.
+      - alert: RotaMQJobStuck
+        expr: max by (job, share, filter) (rotamq_share_group_longest_running_job_seconds) > 600
+        labels: {severity: warning}
+        annotations:
+          summary: A worker of $share/{{ $labels.share }}/{{ $labels.filter }} has had a job for {{ $value | humanizeDuration }}.
+      - alert: RotaMQDeadLettersWaiting
+        expr: sum by (job, share, filter) (rotamq_share_group_dead_letters) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Group $share/{{ $labels.share }}/{{ $labels.filter }} has {{ $value }} dead letters to redrive or discard.
   - name: rotamq-node
     rules:
       # The jobs that scrape RotaMQ. A job stays one while it has targets, however long they are down.

@@ -31,6 +31,16 @@ components:
         text: {type: string}
         deliveries: {type: array, description: Copies by plain subscriptions., items: {$ref: "#/components/schemas/ExpectedDelivery"}}
         groups: {type: array, items: {$ref: "#/components/schemas/GroupExplanation"}}
+        subscribers:
+          type: array
+          description: Without `client`, up to 50 of the clients that have a matching plain subscription.
+          items: {type: object, required: [client, node], properties: {client: {type: string}, node: {type: string}}}
+        more-subscribers: {type: integer, description: Such clients that are not listed.}
+        stored:
+          type: object
+          description: Where a stream would store the message.
+          required: [stream, partition, key]
+          properties: {stream: {type: string}, partition: {type: integer}, key: {type: string}}
         more-groups: {type: integer, description: Matching groups that are not listed.}
         excluded:
           type: array

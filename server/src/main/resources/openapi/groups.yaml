@@ -2,12 +2,13 @@ paths:
   /api/v1/groups:
     get:
       operationId: listGroups
-      summary: List the share groups
+      summary: List the plain and durable groups
       parameters:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
         - {name: sort, in: query, schema: {type: string, enum: [name, backlog]}}
+        - {name: problems, in: query, description: Only the groups that need attention, schema: {type: boolean}}
       responses:
         "200":
           description: OK
@@ -19,13 +20,14 @@ paths:
                 required: [items]
                 properties:
                   items: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}
+                  problems: {type: array, description: Rules for mistyped groups, items: {$ref: "#/components/schemas/GroupProblem"}}
   /api/v1/group:
     get:
       operationId: getGroup
       summary: Show a group and a page of its members
       parameters:
-        - {name: share, in: query, required: true, schema: {type: string}}
-        - {name: filter, in: query, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
@@ -34,20 +36,129 @@ paths:
           description: OK
           content:
             application/json:
-              schema:
-                allOf: [{$ref: "#/components/schemas/GroupTotals"}, {$ref: "#/components/schemas/Page"}]
-                type: object
-                required: [settings, members]
-                properties:
-                  settings: {$ref: "#/components/schemas/GroupOptions"}
-                  members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
+              schema: {$ref: "#/components/schemas/GroupDetails"}
+    patch:
+      operationId: updateGroup
+      summary: Change the named options of a group, and no others
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/GroupSettings"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+  /api/v1/group/pause:
+    post:
+      operationId: pauseGroup
+      summary: Stop a group's deliveries
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+  /api/v1/group/resume:
+    post:
+      operationId: resumeGroup
+      summary: Let a paused group deliver again
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+  /api/v1/group/seek:
+    post:
+      operationId: seekGroup
+      summary: Move a group; a plain one only to latest, which drops its backlog
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/GroupSeek"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+  /api/v1/group/make-durable:
+    post:
+      operationId: makeGroupDurable
+      summary: Serve a plain group from a stream
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: "#/components/schemas/MakeDurable"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/MadeDurable"}}}
+  /api/v1/group/dead-letters:
+    get:
+      operationId: listGroupDeadLetters
+      summary: List the dead letters that await a decision
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterPage"}}}
+  /api/v1/group/dead-letters/redrive:
+    post:
+      operationId: redriveGroupDeadLetters
+      summary: Send dead letters back to the group
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterSelection"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLettersDecided"}}}
+  /api/v1/group/dead-letters/discard:
+    post:
+      operationId: discardGroupDeadLetters
+      summary: Give dead letters up
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterSelection"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLettersDecided"}}}
+  /api/v1/group/dead-letters/store:
+    post:
+      operationId: storeGroupDeadLetters
+      summary: Keep the group's dead letters in a stream, and give it a dead-letter topic if it has none
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
   /api/v1/group/backlog:
     delete:
       operationId: purgeBacklog
-      summary: Drop a group's backlog on all nodes
+      summary: Drop a plain group's backlog on all nodes
       parameters:
-        - {name: share, in: query, required: true, schema: {type: string}}
-        - {name: filter, in: query, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
       responses:
         "200":
           description: OK
@@ -60,6 +171,9 @@ paths:
                   purged: {type: integer}
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
+  parameters:
+    group-share: {name: share, in: query, required: true, schema: {type: string}}
+    group-filter: {name: filter, in: query, description: Needed only if several groups have the share name, schema: {type: string}}
   schemas:
     DeliveryCounts:
       type: object
@@ -73,7 +187,7 @@ components:
       type: object
       required: [messages, bytes, lines, longest-line, keys-in-flight, publishers-slowed, dropping-oldest, retrying]
       properties:
-        messages: {type: integer}
+        messages: {type: integer, description: "The backlog; if durable the lag, which includes the jobs in flight"}
         bytes: {type: integer}
         lines: {type: integer}
         longest-line: {type: integer}
@@ -84,17 +198,88 @@ components:
     GroupTotals:
       allOf: [{$ref: "#/components/schemas/DeliveryCounts"}]
       type: object
-      required: [share, filter, strategy, rule, stream, connected, next, waiting, dropped]
+      required: [share, filter, strategy, rule, stream, connected, next, waiting, dropped, durable, paused, in-flight, dead-letters, scale, problems]
       properties:
         share: {type: string}
         filter: {type: string}
-        strategy: {type: string}
+        strategy: {type: string, description: "The strategy, or the type of a durable group"}
         rule: {type: string}
         stream: {type: [string, "null"]}
         connected: {type: integer}
         next: {type: [string, "null"]}
         waiting: {$ref: "#/components/schemas/GroupBacklog"}
         dropped: {$ref: "#/components/schemas/Counts"}
+        durable: {type: boolean}
+        paused: {type: boolean}
+        in-flight: {type: integer}
+        disk:
+          type: object
+          description: The part of a plain group's backlog that is on disk
+          properties: {messages: {type: integer}, bytes: {type: integer}, quota: {type: integer}}
+        dead-letters:
+          type: object
+          required: [topic, stream, waiting]
+          properties:
+            topic: {type: [string, "null"]}
+            stream: {type: [string, "null"], description: The stream that keeps them}
+            waiting: {type: [integer, "null"], description: Those that await a decision; null if they are not kept or cannot be counted now}
+        scale:
+          type: object
+          required: [oldest-job-seconds, longest-running-seconds, job-seconds, useful-workers]
+          properties:
+            oldest-job-seconds: {type: number, description: The age of the oldest unfinished message}
+            longest-running-seconds: {type: number, description: The longest time that a member has had a job}
+            job-seconds: {type: [number, "null"], description: The recent mean time of a job}
+            useful-workers: {type: integer, description: "How many workers could be busy now, given the runnable keys"}
+        problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"}}
+    GroupProblem:
+      type: object
+      required: [kind, text, fix]
+      properties:
+        kind:
+          type: string
+          enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
+                 partitions_unavailable, unmatched_rule]
+        text: {type: string}
+        fix: {type: string}
+    GroupSettings:
+      allOf: [{$ref: "#/components/schemas/GroupOptions"}]
+      type: object
+      description: A durable group has no backlog, initial-pick or offline-members, and its key is the stream's.
+      properties:
+        type: {type: string, description: "In a request, another name for strategy"}
+        enabled: {type: boolean, description: In a request}
+        unmatched-keys: {type: string, description: Durable groups only}
+        settle: {type: string, description: Durable groups only}
+    GroupSeek:
+      type: object
+      required: [to]
+      properties:
+        to: {type: string, description: "earliest, latest, an offset, an age or a time"}
+        partition: {type: integer}
+    GroupDetails:
+      allOf: [{$ref: "#/components/schemas/GroupTotals"}, {$ref: "#/components/schemas/Page"}]
+      type: object
+      required: [settings, strategies, read-only, members, jobs, cursors]
+      properties:
+        settings: {$ref: "#/components/schemas/GroupSettings"}
+        strategies: {type: array, description: The values that strategy may take, items: {type: string}}
+        read-only: {type: [string, "null"], description: Why its options cannot be changed here}
+        members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
+        jobs: {type: array, description: The oldest running jobs of a durable group, items: {$ref: "#/components/schemas/GroupJob"}}
+        cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
+        to: {type: string, description: After a seek}
+        warnings: {type: array, description: After a change, items: {type: string}}
+    GroupJob:
+      type: object
+      required: [client-id, partition, offset, key, attempt, running-seconds]
+      properties:
+        client-id: {type: string}
+        partition: {type: integer}
+        offset: {type: integer}
+        key: {type: [string, "null"]}
+        attempt: {type: integer}
+        running-seconds: {type: number}
     GroupSummary:
       allOf: [{$ref: "#/components/schemas/GroupTotals"}]
       type: object
@@ -104,7 +289,7 @@ components:
     GroupMember:
       allOf: [{$ref: "#/components/schemas/DeliveryCounts"}]
       type: object
-      required: [client-id, node, shard, connected, qos, keeps-turn, key-filters, queued, backlog]
+      required: [client-id, node, shard, connected, qos, keeps-turn, key-filters, queued, backlog, state, in-flight, longest-running-seconds, stuck]
       properties:
         client-id: {type: string}
         node: {type: string}
@@ -119,3 +304,7 @@ components:
         key-filters: {type: array, items: {type: string}}
         queued: {type: integer, description: Messages queued in its session}
         backlog: {type: integer, description: Messages of the group's backlog that wait for room in its window. Those behind a key in flight are not counted.}
+        state: {type: string, enum: [active, standby, offline]}
+        in-flight: {type: integer, description: Its jobs of this group}
+        longest-running-seconds: {type: number, description: How long it has had its oldest job}
+        stuck: {type: boolean}

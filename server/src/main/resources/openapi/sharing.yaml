@@ -61,3 +61,4 @@ components:
         overridden: {type: boolean}
         strategies: {type: array, items: {type: string}}
         initial-picks: {type: array, items: {type: string}}
+        warnings: {type: array, items: {type: string}}

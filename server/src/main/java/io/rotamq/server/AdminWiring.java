@@ -14,14 +14,16 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.publish.Publisher;
 import io.rotamq.server.api.resource.ClientRoutes;
-import io.rotamq.server.api.resource.GroupRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
-import io.rotamq.server.api.resource.SharingRoutes;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
+import io.rotamq.server.group.GroupDirectory;
+import io.rotamq.server.group.GroupMetrics;
+import io.rotamq.server.group.GroupRoutes;
+import io.rotamq.server.group.SharingRoutes;
 import io.rotamq.server.history.HistoryRoutes;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.metrics.NodeMetrics;
@@ -96,11 +98,13 @@ final class AdminWiring {
                         publisher(),
                         streams,
                         events);
-        List<MetricsSource> sources = metrics(streams);
+        GroupDirectory groups = new GroupDirectory(node, sharing, streams);
+        List<MetricsSource> sources = metrics(streams, groups);
         modules =
                 modules(
                         nodes(services.membership()),
                         services,
+                        groups,
                         AdminServer.health(phase, sources, services));
         if (server != null) {
             server.serve(phase, sources, services, modules);
@@ -112,7 +116,10 @@ final class AdminWiring {
     }
 
     private List<ApiModule> modules(
-            Nodes nodes, AdminServer.Services services, Supplier<String> health) {
+            Nodes nodes,
+            AdminServer.Services services,
+            GroupDirectory groups,
+            Supplier<String> health) {
         List<ApiModule> all = new ArrayList<>();
         all.add(new ExplainRoutes(node, nodes));
         all.add(new TraceRoutes(node.tracer(), nodes));
@@ -125,17 +132,18 @@ final class AdminWiring {
                         configuration.limits().memory()));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
-        all.add(new GroupRoutes(node, nodes));
+        all.add(new GroupRoutes(groups, nodes));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
-        all.add(new SharingRoutes(services.sharing()));
+        all.add(new SharingRoutes(groups));
         all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));
         return all;
     }
 
-    private List<MetricsSource> metrics(StreamService streams) {
+    private List<MetricsSource> metrics(StreamService streams, GroupDirectory groups) {
         List<MetricsSource> sources = new ArrayList<>();
         sources.add(new NodeMetrics(node));
+        sources.add(new GroupMetrics(groups));
         sources.add(new TransportMetrics(loops));
         sources.add(
                 sink ->

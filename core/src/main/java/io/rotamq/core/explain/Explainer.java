@@ -70,6 +70,17 @@ public final class Explainer {
         return List.of(routes.match(topic).groups());
     }
 
+    /** Internal. The clients of this shard that a plain subscription gives the message to. */
+    public List<String> subscribers(Message message) {
+        return plain.subscribers(message.topic()).stream()
+                .filter(
+                        session ->
+                                !session.clientId().equals(message.publisherId())
+                                        || !session.plainGrants(message).isEmpty())
+                .map(Session::clientId)
+                .toList();
+    }
+
     /** The client as a publisher; null if this shard has no session of it. */
     public @Nullable Publisher publisher(String clientId) {
         SessionEntry entry = find(clientId);

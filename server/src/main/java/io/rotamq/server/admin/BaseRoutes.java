@@ -2,13 +2,10 @@ package io.rotamq.server.admin;
 
 import io.helidon.webserver.http.Handler;
 import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Role;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.publish.PublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
 import io.rotamq.server.api.resource.ClusterHandler;
-import io.rotamq.server.api.resource.GroupsHandler;
-import io.rotamq.server.api.resource.RulesHandler;
 import io.rotamq.server.metrics.MetricsHandler;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.status.Phase;
@@ -19,12 +16,11 @@ import java.util.function.Supplier;
 /** The unversioned routes, and those of them that {@code /api/v1} offers unchanged. */
 record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServer.Services services)
         implements ApiModule {
-    private static final String RULES = "/sharing/rules";
 
     @Override
     public List<Route> routes() {
         Handler live = (_, response) -> response.send("live\n");
-        RulesHandler rules = new RulesHandler(services.sharing());
+
         List<Route> routes = new ArrayList<>();
         routes.add(open("/health/live", live).requiring(null));
         ReadyHandler ready = ReadyHandler.of(phase, sources, services);
@@ -32,22 +28,12 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         routes.add(open("/health/caught-up", new CaughtUpHandler(ready)).requiring(null));
         routes.add(open("/metrics", new MetricsHandler(sources)));
         routes.add(open("/cluster", new ClusterHandler(services.membership())));
-        routes.add(
-                Route.get("/groups", new GroupsHandler(services.sharing(), services.membership()))
-                        .exposedTo(Route.Exposure.ANYONE));
+
         for (Route route :
                 List.of(
-                        Route.get(RULES, _ -> rules.show()),
-                        Route.put(RULES, request -> rules.set(request, false)),
-                        Route.patch(RULES, request -> rules.set(request, true)),
-                        Route.delete(RULES, rules::reset),
                         Route.post("/backup", new BackupHandler(services.durability())),
                         Route.post("/publish", new PublishHandler(services.publisher(), phase)))) {
-            routes.add(
-                    route.exposedTo(
-                            route.role() == Role.VIEWER
-                                    ? Route.Exposure.ANYONE
-                                    : Route.Exposure.SAME_SITE));
+            routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
             routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
         }
         return routes;

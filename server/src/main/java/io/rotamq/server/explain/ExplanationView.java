@@ -9,6 +9,7 @@ import io.rotamq.core.explain.SessionExplanation;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiJson;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +67,14 @@ final class ExplanationView {
         json.put("ingress", ingress);
         json.put(
                 "text",
-                refusal != null
-                        ? "The publish would be refused."
-                        : summary(groups, atIngress.moreGroups()));
+                refusal != null ? "The publish would be refused." : summary(groups, atIngress));
         json.put("deliveries", deliveries);
+        if (refusal == null && query.client() == null) {
+            List<Map<String, String>> listed = subscribers();
+            json.put("subscribers", listed);
+            json.put("more-subscribers", subscriberCount() - listed.size());
+        }
+        json.put("stored", refusal != null ? null : atIngress.stream());
         json.put("groups", groups);
         json.put("more-groups", refusal != null ? 0 : atIngress.moreGroups());
         json.put("excluded", refusal != null ? List.of(refusal) : excluded());
@@ -85,12 +90,57 @@ final class ExplanationView {
         return List.of(new Exclusion("no_session", null, "the client has no session" + where));
     }
 
-    private String summary(List<ObjectNode> groups, int unlisted) {
+    private List<Map<String, String>> subscribers() {
+        List<Map<String, String>> all = new ArrayList<>();
+        answers.byNode()
+                .forEach(
+                        (node, answer) -> {
+                            NodeExplanation.Subscribers found = answer.subscribers();
+                            if (found != null) {
+                                found.clients()
+                                        .forEach(
+                                                client ->
+                                                        all.add(
+                                                                new TreeMap<>(
+                                                                        Map.of(
+                                                                                "client", client,
+                                                                                "node", node))));
+                            }
+                        });
+        return all.stream().limit(NodeExplanation.MAX_SUBSCRIBERS).toList();
+    }
+
+    private long subscriberCount() {
+        return answers.byNode().values().stream()
+                .map(NodeExplanation::subscribers)
+                .filter(Objects::nonNull)
+                .mapToLong(NodeExplanation.Subscribers::count)
+                .sum();
+    }
+
+    private String matches(long groups, GroupExplanation.@Nullable Placement stream) {
+        List<String> parts = new ArrayList<>();
+        if (subscriberCount() > 0) {
+            parts.add(Views.count(subscriberCount(), "subscriber", "subscribers"));
+        }
+        if (groups > 0) {
+            parts.add(Views.count(groups, "group", "groups"));
+        }
+        if (stream != null) {
+            parts.add("stream " + stream.stream());
+        }
+        String last = parts.isEmpty() ? "no subscriber, group or stream" : parts.removeLast();
+        return "The topic matches "
+                + (parts.isEmpty() ? "" : String.join(", ", parts) + " and ")
+                + last
+                + ".";
+    }
+
+    private String summary(List<ObjectNode> groups, NodeExplanation atIngress) {
         String client = query.client();
+        int unlisted = atIngress.moreGroups();
         if (client == null) {
-            return "The topic matches "
-                    + Views.count(groups.size() + (long) unlisted, "group", "groups")
-                    + ".";
+            return matches(groups.size() + (long) unlisted, atIngress.stream());
         }
         if (session.deliveries().isEmpty() && groups.isEmpty() && excluded().isEmpty()) {
             return client + " would get nothing: none of its subscriptions matches.";

@@ -11,6 +11,7 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.server.api.ApiException;
@@ -84,7 +85,29 @@ final class NodeExplainer {
                 refusal.orElse(null),
                 session,
                 groups,
-                Math.max(0, matching.size() - MAX_GROUPS));
+                Math.max(0, matching.size() - MAX_GROUPS),
+                client == null ? subscribers(message) : null,
+                node.streams()
+                        .catalog()
+                        .capturing(message.topic())
+                        .map(stream -> placement(stream, message))
+                        .orElse(null));
+    }
+
+    private NodeExplanation.Subscribers subscribers(Message message) throws ApiException {
+        List<String> clients = new ArrayList<>();
+        for (int shard = 0; shard < node.shards(); shard++) {
+            clients.addAll(Futures.await(on(shard, each -> each.subscribers(message))));
+        }
+        return new NodeExplanation.Subscribers(
+                clients.size(),
+                clients.stream().sorted().limit(NodeExplanation.MAX_SUBSCRIBERS).toList());
+    }
+
+    private static GroupExplanation.Placement placement(StreamDefinition stream, Message message) {
+        String key = new RoutingKeys(stream.key()).keyOf(message);
+        return new GroupExplanation.Placement(
+                key, stream.name(), Stream.partitionOf(key, stream.partitions()));
     }
 
     /** All that match, since only the client's node knows which of them it consumes. */

@@ -13,10 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why this node would refuse the publish
  * @param session null unless the client's session is on this node
  * @param moreGroups matching groups beyond those listed
+ * @param subscribers null if a client is of interest, and from a node of an earlier release
+ * @param stream where a stream would store the message
  */
 record NodeExplanation(
         boolean hasPublisher,
         @Nullable Exclusion refusal,
         @Nullable SessionExplanation session,
         List<GroupExplanation> groups,
-        int moreGroups) {}
+        int moreGroups,
+        @Nullable Subscribers subscribers,
+        GroupExplanation.@Nullable Placement stream) {
+    static final int MAX_SUBSCRIBERS = 50;
+
+    /** The clients with a matching plain subscription, and the first few of them by name. */
+    record Subscribers(int count, List<String> clients) {}
+}

@@ -7,24 +7,19 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.status.HealthCheck;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.Locale;
-import java.util.Map;
 
 /** The core's counters and sizes for {@code /metrics}. */
 public final class NodeMetrics implements MetricsSource, HealthCheck {
     private static final String PREFIX = "rotamq_";
 
     private final Node node;
-    private final GroupMetrics perGroup;
 
     public NodeMetrics(Node node) {
         this.node = node;
-        this.perGroup = new GroupMetrics(node);
     }
 
     @Override
@@ -53,13 +48,13 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
         }
         refusals(sink);
         latencies(sink);
+
         long connections =
                 node.total(Counter.CONNECTIONS_OPENED) - node.total(Counter.CONNECTIONS_CLOSED);
         sink.gauge(PREFIX + "connections", "Open network connections", (double) connections);
         sink.gauge(PREFIX + "sessions", "Sessions, connected or not", node.sessions());
         sink.gauge(PREFIX + "groups", "Share groups with at least one session", node.groups());
-        groups(sink);
-        perGroup.collect(sink);
+
         sink.gauge(PREFIX + "retained_messages", "Retained messages", node.retained());
         sink.gauge(
                 PREFIX + "retained_bytes",
@@ -114,48 +109,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
         }
     }
 
-    /** Sums by strategy, because there may be too many groups for a series each. */
-    private void groups(MetricsSink sink) {
-        Map<StrategyName, Sums> byStrategy = new EnumMap<>(StrategyName.class);
-        node.forEachGroup(
-                group ->
-                        byStrategy
-                                .computeIfAbsent(
-                                        group.settings().choice().strategy(), name -> new Sums())
-                                .add(group));
-        byStrategy.forEach((strategy, sums) -> sums.report(sink, label(strategy)));
-    }
-
     private static String label(StrategyName strategy) {
         return strategy.name().toLowerCase(Locale.ROOT);
-    }
-
-    /** The totals of several groups in one scrape. */
-    private static final class Sums {
-        private long members;
-        private long waiting;
-        private long slowed;
-
-        void add(Group group) {
-            members += group.roster().size();
-            waiting += group.pending();
-            slowed += group.isBehind() ? 1 : 0;
-        }
-
-        void report(MetricsSink sink, String strategy) {
-            gauge(sink, "group_members", "Sessions in share groups", members, strategy);
-            gauge(
-                    sink,
-                    "group_waiting_messages",
-                    "Messages queued in share groups",
-                    waiting,
-                    strategy);
-            gauge(sink, "groups_slowed", "Groups whose publishers are slowed", slowed, strategy);
-        }
-
-        private static void gauge(
-                MetricsSink sink, String name, String help, long value, String strategy) {
-            sink.gauge(PREFIX + name, help, (double) value, "strategy", strategy);
-        }
     }
 }

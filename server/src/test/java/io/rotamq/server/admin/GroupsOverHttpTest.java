@@ -268,7 +268,9 @@ class GroupsOverHttpTest {
                 .isEqualTo(200);
         assertThat(put("{\"share\":\"b\",\"backlog\":{\"overflow\":\"drop_oldest\"}}"))
                 .extracting(HttpResponse::body)
-                .isEqualTo("{\"share\":\"b\",\"filter\":\"*\",\"groups\":0}");
+                .asString()
+                .startsWith("{\"share\":\"b\",\"filter\":\"*\",\"groups\":0,\"warnings\":")
+                .contains("matches no group now");
         send("PATCH", "/sharing/rules", "{\"share\":\"a*\",\"initial-pick\":\"local\"}");
 
         JsonNode rules = get("/sharing/rules").path("rules");
@@ -330,20 +332,22 @@ class GroupsOverHttpTest {
                         + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
                         + " backlog.overflow, backlog.high-water, backlog.slow-limit",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",
-                "{\"strategy\":null}|the rule says nothing but share and filter; allowed:"
-                        + " strategy, initial-pick, key, offline-members, max-members,"
-                        + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
-                        + " backlog.overflow, backlog.high-water, backlog.slow-limit,"
-                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic, enabled",
+                "{\"strategy\":null}|the rule says nothing but share and filter; allowed: strategy,"
+                    + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
+                    + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
+                    + " backlog.high-water, backlog.slow-limit, ack-timeout, max-attempts,"
+                    + " max-retry-delay, dead-letter-topic, on-reject, retry-delay, max-inflight,"
+                    + " paused, enabled",
                 "{\"backlog.overflow\":\"slow\",\"backlog\":{\"overflow\":\"slow\"}}|"
                         + "backlog.overflow: is set twice",
                 "{\"share\":\"\",\"strategy\":\"sticky\"}|share: the pattern is empty and would"
                         + " match nothing; allowed: a pattern in which * stands for any characters",
                 "{\"share\":\"a\"}|the rule says nothing but share and filter; allowed: strategy,"
-                        + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
-                        + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
-                        + " backlog.high-water, backlog.slow-limit,"
-                        + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic, enabled",
+                    + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
+                    + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
+                    + " backlog.high-water, backlog.slow-limit, ack-timeout, max-attempts,"
+                    + " max-retry-delay, dead-letter-topic, on-reject, retry-delay, max-inflight,"
+                    + " paused, enabled",
                 "[]|the body is not a JSON object"
             })
     void refusesWhatIsNotAllowedAndSaysWhatIs(String body, String problem) throws Exception {

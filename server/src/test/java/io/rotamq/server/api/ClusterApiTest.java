@@ -7,6 +7,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,6 +85,37 @@ class ClusterApiTest {
                                                     .code())
                                     .isEqualTo(0x9E));
             namesAStalledNode(a, b);
+        }
+    }
+
+    @Test
+    void oneNodeShowsTheJobsOfAnotherAndPausesTheGroupThere(@TempDir Path directory) {
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                ApiBroker a = node(etcd, "a");
+                ApiBroker b = node(etcd, "b")) {
+            a.awaitValue("/cluster", "/nodes/1/node", "b");
+            RawClient worker = b.worker("w", "$share/g/t");
+            RawClient publisher = b.client("publisher");
+            a.awaitValue("/groups", "/items/0/connected", 1);
+            publisher.publish("t", "x", 1);
+            Received job = worker.delivery();
+
+            a.awaitValue("/group?share=g", "/members/0/in-flight", 1);
+            ApiBroker.eventually(() -> a.call("POST", "/group/pause?share=g", ""));
+            b.awaitValue("/group?share=g", "/paused", true);
+            worker.acknowledge(job);
+            publisher.publish("t", "y", 1);
+            a.awaitValue(
+                    "/groups?problems=true",
+                    "/items/0/problems/0/text",
+                    "The group is paused; 1 message waits");
+            a.call("POST", "/group/resume?share=g", "");
+
+            assertThat(worker.delivery().text()).isEqualTo("y");
+            ApiBroker.eventually(
+                    () ->
+                            assertThat(a.get("/group?share=g").at("/scale/job-seconds").isNumber())
+                                    .isTrue());
         }
     }
 

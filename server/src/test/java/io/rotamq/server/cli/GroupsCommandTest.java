@@ -74,9 +74,9 @@ class GroupsCommandTest {
             assertThat(groups("show", "g", "t/+")).isZero();
 
             assertThat(out.toString())
-                    .contains("GROUP        $share/g/t/+")
-                    .contains("rule         default")
-                    .contains("next         worker-1")
+                    .containsPattern("GROUP +\\$share/g/t/\\+")
+                    .containsPattern("rule +default")
+                    .containsPattern("next +worker-1")
                     .containsPattern(
                             "worker-1  local  127\\.0\\.0\\.1:\\d+  1    0/100   1          1  ");
         }

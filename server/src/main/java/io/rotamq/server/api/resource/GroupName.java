@@ -1,32 +1,51 @@
 package io.rotamq.server.api.resource;
 
 import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
+import java.util.Objects;
 
 /** Identifies a share group, which need not exist. */
-record GroupName(String share, String filter) {
-    static GroupName of(Group group) {
+public record GroupName(String share, String filter) {
+    public static GroupName of(Group group) {
         return new GroupName(group.shareName(), group.filter().toString());
     }
 
-    static GroupName of(ApiRequest request) throws ApiException {
+    public static GroupName of(SubscriptionFilter group) {
+        return new GroupName(String.valueOf(group.shareName()), group.filter().toString());
+    }
+
+    public static GroupName of(ApiRequest request) throws ApiException {
+        return new GroupName(share(request), parseFilter(request.required("filter")).toString());
+    }
+
+    public static String share(ApiRequest request) throws ApiException {
         String share = request.required("share");
         if (!share.matches("[^/+#]+")) {
             throw ApiRequest.invalid(
                     "share", share, "a share name, without $share/ and without /, + and #");
         }
-        return new GroupName(share, parseFilter(request.required("filter")).toString());
+        return share;
     }
 
-    static TopicFilter parseFilter(String text) throws ApiException {
+    public static TopicFilter parseFilter(String text) throws ApiException {
         TopicFilter filter = TopicFilter.parse(text);
         if (filter == null) {
             throw ApiRequest.invalid(
                     "filter", text, "an MQTT topic filter; in a URL, + is %2B and # is %23");
         }
         return filter;
+    }
+
+    public SubscriptionFilter subscription() {
+        return new SubscriptionFilter(share, Objects.requireNonNull(TopicFilter.parse(filter)));
+    }
+
+    /** As an argument of a command in a shell. */
+    public String argument() {
+        return "'" + toString().replace("'", "'\\''") + "'";
     }
 
     @Override

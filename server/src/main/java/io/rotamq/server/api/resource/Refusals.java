@@ -1,20 +1,21 @@
 package io.rotamq.server.api.resource;
 
 import io.rotamq.core.admin.Outcome;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.text.Tokens;
 import java.util.List;
 
 /** Turns a failed lookup or change into its HTTP error. */
-final class Refusals {
+public final class Refusals {
     private Refusals() {}
 
-    static String named(String kind, String name) {
+    public static String named(String kind, String name) {
         return kind + " \"" + Tokens.abbreviate(name) + "\"";
     }
 
     /** Absence is certain only if every node replied. */
-    static ApiException missing(String subject, List<String> unreachable) {
+    public static ApiException missing(String subject, List<String> unreachable) {
         return unreachable.isEmpty()
                 ? ApiException.notFound("there is no " + subject)
                 : ApiException.unavailable(
@@ -23,7 +24,7 @@ final class Refusals {
                                 + String.join(", ", unreachable));
     }
 
-    static void check(Outcome outcome, String subject) throws ApiException {
+    public static void check(Outcome outcome, String subject) throws ApiException {
         switch (outcome) {
             case DONE -> {}
             case NOT_FOUND -> throw missing(subject, List.of());
@@ -34,5 +35,14 @@ final class Refusals {
                     throw ApiException.unavailable(
                             "the store has failed, so a restart may undo the change to " + subject);
         }
+    }
+
+    public static ApiException of(StreamException refusal) {
+        return switch (refusal.kind()) {
+            case INVALID -> ApiException.badRequest(refusal.getMessage());
+            case NOT_FOUND -> ApiException.notFound(refusal.getMessage());
+            case CONFLICT -> ApiException.conflict(refusal.getMessage());
+            case UNAVAILABLE -> ApiException.unavailable(refusal.getMessage());
+        };
     }
 }

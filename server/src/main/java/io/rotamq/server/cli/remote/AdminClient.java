@@ -58,9 +58,21 @@ final class AdminClient implements AutoCloseable {
         private static final long serialVersionUID = 1L;
         private final int status;
 
+        private final boolean forbidden;
+
         Failed(String message, int status) {
+            this(message, status, false);
+        }
+
+        private Failed(String message, int status, boolean forbidden) {
             super(message, null, false, false);
             this.status = status;
+            this.forbidden = forbidden;
+        }
+
+        /** Whether the broker does not serve the route to this caller. */
+        boolean isForbidden() {
+            return forbidden;
         }
 
         int status() {
@@ -147,7 +159,10 @@ final class AdminClient implements AutoCloseable {
             throw failed("the broker requires a token: set ROTAMQ_TOKEN or pass --token-file");
         }
         boolean wrongUsage = response.statusCode() == 400;
-        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED);
+        throw new Failed(
+                problem,
+                wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED,
+                response.statusCode() == 403);
     }
 
     private static boolean isUnknownHost(Throwable failure) {

@@ -30,7 +30,8 @@ final class AdminOptions {
             names = "--admin",
             paramLabel = "URL",
             description =
-                    "The admin port of the broker: a URL, HOST:PORT or PORT (default: "
+                    "The admin port of the broker: a URL, HOST:PORT or PORT (default: the variable"
+                            + " ROTAMQ_ADMIN, or "
                             + DEFAULT
                             + ").")
     private @Nullable String url;
@@ -102,12 +103,16 @@ final class AdminOptions {
     /** The base URL, without a trailing slash. */
     URI base(Map<String, String> environment) throws BadAddress {
         if (url != null) {
-            return parse(url);
+            return parse("--admin", url);
         }
-        return file == null ? URI.create(DEFAULT) : configured(file, environment);
+        if (file != null) {
+            return configured(file, environment);
+        }
+        String variable = Tokens.strip(environment.getOrDefault("ROTAMQ_ADMIN", ""));
+        return variable.isEmpty() ? URI.create(DEFAULT) : parse("ROTAMQ_ADMIN", variable);
     }
 
-    private static URI parse(String text) throws BadAddress {
+    private static URI parse(String source, String text) throws BadAddress {
         try {
             URI uri = new URI(asUrl(Tokens.unquote(text)).replaceFirst("/+$", ""));
             if (String.valueOf(uri.getScheme()).matches("(?i)https?")
@@ -118,7 +123,7 @@ final class AdminOptions {
         } catch (URISyntaxException e) {
             // Reported as an invalid address.
         }
-        throw new BadAddress("--admin: \"" + text + "\" is not a URL like " + DEFAULT);
+        throw new BadAddress(source + ": \"" + text + "\" is not a URL like " + DEFAULT);
     }
 
     /**

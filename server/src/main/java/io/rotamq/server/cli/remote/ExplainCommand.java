@@ -24,7 +24,9 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
     @Option(
             names = "--client",
             paramLabel = "ID",
-            description = "The subscriber. Without it, all matching groups are shown.")
+            description =
+                    "The subscriber. Without it, all matching subscribers, groups and streams are"
+                            + " shown.")
     private String client = "";
 
     @Option(
@@ -85,9 +87,34 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
         line("", answer);
         answer.path("deliveries").forEach(each -> line("  ", each));
         answer.path("excluded").forEach(each -> line("  excluded: ", each));
+        if (client.isEmpty()) {
+            destinations(answer);
+        }
         answer.path("groups").forEach(this::group);
         if (answer.path("more-groups").asInt(0) > 0) {
             context.out().printf("%n%s more groups are not shown.%n", answer.path("more-groups"));
+        }
+    }
+
+    private void destinations(JsonNode answer) {
+        for (JsonNode each : answer.path("subscribers")) {
+            printLine(
+                    "  subscriber %s on node %s"
+                            .formatted(
+                                    each.path("client").asString(""),
+                                    each.path("node").asString("")));
+        }
+        if (answer.path("more-subscribers").asLong(0) > 0) {
+            printLine("  and " + answer.path("more-subscribers") + " more subscribers");
+        }
+        JsonNode stored = answer.path("stored");
+        if (stored.isObject()) {
+            printLine(
+                    "  stored in stream %s, partition %s, with key %s"
+                            .formatted(
+                                    stored.path("stream").asString(""),
+                                    stored.path("partition"),
+                                    stored.path("key")));
         }
     }
 

@@ -6,41 +6,54 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** Names one share group on the command line. */
+/** Names one group on the command line. The broker completes a share name that is unique. */
 final class GroupArguments {
+    static final String NAME =
+            "The share name if it is unique, or the whole subscription: $share/SHARE/FILTER.";
     private static final String SHARE_PREFIX = "$share/";
 
-    @Parameters(
-            index = "0",
-            arity = "0..1",
-            paramLabel = "SHARE",
-            description = "The share name, or the whole subscription: $share/SHARE/FILTER.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "SHARE", description = NAME)
     private @Nullable String share;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "FILTER",
-            description = "The topic filter.")
-    private String filter = "";
+            description = "The topic filter; needed only if several groups have the share name.")
+    private @Nullable String filter;
+
+    boolean isSet() {
+        return share != null;
+    }
 
     /** Empty without arguments. An empty argument, as from an unset shell variable, is refused. */
     Map<String, String> optionalQuery() throws AdminClient.Failed {
-        return share == null ? Map.of() : query();
+        return isSet() ? query() : Map.of();
     }
 
     Map<String, String> query() throws AdminClient.Failed {
-        String first = Objects.requireNonNullElse(share, "");
-        String group = filter.isEmpty() ? first : first + "/" + filter;
+        return query(Objects.requireNonNullElse(share, ""), filter);
+    }
+
+    /** The path of an action on the group, with the query that names it. */
+    String path(String action) throws AdminClient.Failed {
+        return GroupsCommand.GROUP + action + AdminClient.query(query());
+    }
+
+    static Map<String, String> query(String first, @Nullable String filter)
+            throws AdminClient.Failed {
+        String group = filter == null || filter.isEmpty() ? first : first + "/" + filter;
         String[] parts =
                 (first.startsWith(SHARE_PREFIX) ? group.substring(SHARE_PREFIX.length()) : group)
                         .split("/", 2);
-        if (parts.length < 2 || parts[0].isEmpty()) {
+        if (parts[0].isEmpty() || (parts.length == 1 && filter != null)) {
             throw new AdminClient.Failed(
-                    "name the group as SHARE FILTER, or as '$share/SHARE/FILTER' in single"
-                            + " quotes so that the shell keeps $share",
+                    "name the group as SHARE, as SHARE FILTER, or as '$share/SHARE/FILTER' in"
+                            + " single quotes so that the shell keeps $share",
                     ExitStatus.USAGE);
         }
-        return Map.of("share", parts[0], "filter", parts[1]);
+        return parts.length == 1
+                ? Map.of("share", parts[0])
+                : Map.of("share", parts[0], "filter", parts[1]);
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.server.cli.terminal.JsonTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -35,6 +36,8 @@ final class GroupTables {
                         "ACKNOWLEDGED",
                         "REDISPATCHED",
                         "DROPPED",
+                        "DEAD LETTERS",
+                        "STREAM",
                         "RULE");
         for (JsonNode group : groups) {
             table.add(
@@ -48,34 +51,137 @@ final class GroupTables {
                     text(group, "acknowledged"),
                     text(group, "redispatched"),
                     sum(group.path("dropped")),
+                    orDash(group.at("/dead-letters/waiting")),
+                    orDash(group.path("stream")),
                     text(group, "rule"));
         }
         table.print(out);
         out.println(groups.size() + (groups.size() == 1 ? " group" : " groups"));
+        groups.forEach(group -> problems(name(group) + ": ", group, out));
+        problems("", answer, out);
+    }
+
+    /** One line on a group after a change. */
+    static String state(JsonNode group) {
+        return "%s: %s, %s, %s %s"
+                .formatted(
+                        name(group),
+                        kind(group),
+                        text(group, "strategy"),
+                        isDurable(group) ? "lag" : "backlog",
+                        group.at("/waiting/messages").asString(""));
+    }
+
+    /** The options of a group after a change. */
+    static void options(JsonNode group, PrintWriter out) {
+        settings(group).print(out);
     }
 
     static void group(JsonNode group, PrintWriter out) {
-        JsonNode waiting = group.path("waiting");
-        Table facts = new Table("GROUP", group(text(group, "share"), text(group, "filter")));
-        facts.add("strategy", text(group, "strategy"));
-        facts.add("rule", text(group, "rule"));
-        facts.add("options", options(group.path("settings"), "backlog"));
-        facts.add("backlog", options(group.path("settings").path("backlog")));
+        Table facts = settings(group);
         if (group.has("owner-shard")) {
             facts.add("owner shard", text(group, "owner-shard"));
         }
         if (group.hasNonNull("next")) {
             facts.add("next", text(group, "next"));
         }
+        backlog(group, facts);
+        if (group.has("scale")) {
+            scale(group, facts);
+        }
+        facts.print(out);
+        out.println();
+        members(group.path("members"), out);
+        if (!group.path("jobs").isEmpty()) {
+            out.println();
+            JsonTables.rows(
+                    group.path("jobs"),
+                    out,
+                    "client-id",
+                    "partition",
+                    "offset",
+                    "key",
+                    "attempt",
+                    "running-seconds");
+        }
+        problems("", group, out);
+    }
+
+    private static Table settings(JsonNode group) {
+        Table facts = new Table("GROUP", name(group));
+        facts.add("kind", kind(group));
+        facts.add("strategy", text(group, "strategy"));
+        facts.add("rule", text(group, "rule"));
+        facts.add("options", assignments(group.path("settings"), "backlog"));
+        if (group.path("settings").has("backlog")) {
+            facts.add("backlog", assignments(group.path("settings").path("backlog")));
+        }
+        return facts;
+    }
+
+    private static String kind(JsonNode group) {
+        return (isDurable(group) ? "durable in stream " + text(group, "stream") : "plain")
+                + (group.path("paused").asBoolean(false) ? ", paused" : "");
+    }
+
+    private static boolean isDurable(JsonNode group) {
+        return group.hasNonNull("stream");
+    }
+
+    private static void scale(JsonNode group, Table facts) {
+        JsonNode letters = group.path("dead-letters");
+        if (letters.hasNonNull("topic")) {
+            facts.add(
+                    "dead letters",
+                    letters.hasNonNull("stream")
+                            ? "%s in stream %s"
+                                    .formatted(
+                                            orDash(letters.path("waiting")),
+                                            text(letters, "stream"))
+                            : "published to " + text(letters, "topic") + ", not stored");
+        }
+        JsonNode scale = group.path("scale");
+        facts.add("in flight", text(group, "in-flight"));
+        facts.add("oldest job", seconds(scale.path("oldest-job-seconds")));
+        facts.add("job time", seconds(scale.path("job-seconds")));
         facts.add(
-                "waiting",
-                text(waiting, "messages")
-                        + " messages, "
-                        + text(waiting, "bytes")
-                        + " bytes, in "
-                        + text(waiting, "lines")
-                        + " lines, the longest "
-                        + text(waiting, "longest-line"));
+                "workers",
+                "%s connected, %s could be busy"
+                        .formatted(text(group, "connected"), text(scale, "useful-workers")));
+    }
+
+    private static void problems(String prefix, JsonNode subject, PrintWriter out) {
+        for (JsonNode problem : subject.path("problems").values()) {
+            out.println();
+            out.println(Table.escapeControls("warning: " + prefix + text(problem, "text")));
+            out.println(Table.escapeControls("  " + text(problem, "fix")));
+        }
+    }
+
+    private static void backlog(JsonNode group, Table facts) {
+        JsonNode waiting = group.path("waiting");
+        if (isDurable(group)) {
+            facts.add("lag", text(waiting, "messages") + " messages");
+        } else {
+            facts.add(
+                    "waiting",
+                    "%s messages, %s bytes, in %s queues, the longest %s"
+                            .formatted(
+                                    text(waiting, "messages"),
+                                    text(waiting, "bytes"),
+                                    text(waiting, "lines"),
+                                    text(waiting, "longest-line")));
+        }
+        JsonNode disk = group.path("disk");
+        if (disk.path("messages").asLong(0) > 0) {
+            facts.add(
+                    "on disk",
+                    "%s messages, %s of %s bytes"
+                            .formatted(
+                                    text(disk, "messages"),
+                                    text(disk, "bytes"),
+                                    text(disk, "quota")));
+        }
         if (waiting.path("keys-in-flight").asInt(0) > 0) {
             facts.add("keys", text(waiting, "keys-in-flight") + " in flight");
         }
@@ -86,9 +192,6 @@ final class GroupTables {
             facts.add("overflow", "drops the oldest: slowing publishers did not help in time");
         }
         facts.add("dropped", dropped(group.path("dropped")));
-        facts.print(out);
-        out.println();
-        members(group.path("members"), out);
     }
 
     private static void members(JsonNode members, PrintWriter out) {
@@ -103,6 +206,8 @@ final class GroupTables {
                         "ACKNOWLEDGED",
                         "REFUSED",
                         "REDISPATCHED",
+                        "STATE",
+                        "OLDEST JOB",
                         "SHARD",
                         "KEYS");
         for (JsonNode member : members.values()) {
@@ -116,7 +221,11 @@ final class GroupTables {
                     text(member, "acknowledged"),
                     text(member, "refused"),
                     text(member, "redispatched"),
-                    shard(member.path("shard")),
+                    member.path("stuck").asBoolean(false) ? "stuck" : orDash(member.path("state")),
+                    member.path("in-flight").asInt(0) == 0
+                            ? "-"
+                            : seconds(member.path("longest-running-seconds")),
+                    orDash(member.path("shard")),
                     keys(member.path("key-filters")));
         }
         table.print(out);
@@ -125,10 +234,14 @@ final class GroupTables {
     static void rules(JsonNode answer, PrintWriter out) {
         Table table = new Table("SHARE", "FILTER", "FROM", "OPTIONS");
         for (JsonNode rule : answer.path("rules").values()) {
-            table.add(text(rule, "share"), text(rule, "filter"), text(rule, "name"), options(rule));
+            table.add(
+                    text(rule, "share"),
+                    text(rule, "filter"),
+                    text(rule, "name"),
+                    assignments(rule));
         }
         JsonNode standard = answer.path("default");
-        table.add("(others)", "", text(standard, "rule"), options(standard));
+        table.add("(others)", "", text(standard, "rule"), assignments(standard));
         table.print(out);
     }
 
@@ -152,19 +265,23 @@ final class GroupTables {
                                 + " now"));
     }
 
-    private static String group(String share, String filter) {
-        return "$share/" + share + "/" + filter;
+    private static String name(JsonNode group) {
+        return "$share/" + text(group, "share") + "/" + text(group, "filter");
     }
 
     private static String connection(JsonNode member) {
         if (member.path("connected").asBoolean(false)) {
             return text(member, "remote-address");
         }
-        return member.path("keeps-turn").asBoolean(false) ? "away, keeps its turn" : "away";
+        return member.path("keeps-turn").asBoolean(false) ? "offline, keeps its turn" : "offline";
     }
 
-    private static String shard(JsonNode shard) {
-        return shard.isNull() ? "-" : shard.asString("");
+    private static String orDash(JsonNode value) {
+        return value.isNull() ? "-" : value.asString("-");
+    }
+
+    private static String seconds(JsonNode value) {
+        return value.isNumber() ? value.asString() + " s" : "-";
     }
 
     private static String window(JsonNode member) {
@@ -189,7 +306,7 @@ final class GroupTables {
      *
      * @param except those that are shown elsewhere
      */
-    private static String options(JsonNode object, String... except) {
+    static String assignments(JsonNode object, String... except) {
         List<String> parts = new ArrayList<>();
         for (Map.Entry<String, JsonNode> each : object.properties()) {
             String key = each.getKey();
@@ -208,7 +325,8 @@ final class GroupTables {
     }
 
     private static String assignment(Map.Entry<String, JsonNode> option) {
-        return option.getKey() + "=" + option.getValue().asString("");
+        JsonNode value = option.getValue();
+        return option.getKey() + "=" + (value.isArray() ? keys(value) : value.asString(""));
     }
 
     private static String dropped(JsonNode reasons) {

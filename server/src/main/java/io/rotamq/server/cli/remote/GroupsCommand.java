@@ -5,6 +5,7 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,12 +14,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** Looks at the share groups of a running broker and changes their rules. */
+/** {@code rotamq groups}, for plain and durable groups alike. */
 @Command(
         name = "groups",
-        description = "Shows the share groups of a running broker, and changes their rules.")
+        description = "Shows and changes the plain and durable groups of a running broker.")
 final class GroupsCommand implements Callable<Integer> {
     static final String RULES = "/sharing/rules";
+    static final String GROUP = "/api/v1/group";
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -28,10 +30,15 @@ final class GroupsCommand implements Callable<Integer> {
         return new CommandLine(new GroupsCommand())
                 .addSubcommand(new Listing(context))
                 .addSubcommand(new Show(context))
-                .addSubcommand(new Purge(context))
+                .addSubcommand(new SetGroupCommand(context))
+                .addSubcommand(new GroupActions.Pause(context))
+                .addSubcommand(new GroupActions.Resume(context))
+                .addSubcommand(new GroupActions.Seek(context))
+                .addSubcommand(new DeadLettersCommand(context))
+                .addSubcommand(new GroupActions.MakeDurable(context))
+                .addSubcommand(new GroupActions.Purge(context))
                 .addSubcommand(new Rules(context))
-                .addSubcommand(new SetRuleCommand(context))
-                .addSubcommand(new ResetRuleCommand(context));
+                .addSubcommand(new SetGroupCommand.Reset(context));
     }
 
     @Override
@@ -78,6 +85,10 @@ final class GroupsCommand implements Callable<Integer> {
             super(context);
         }
 
+        boolean printsJson() {
+            return json;
+        }
+
         void print(JsonNode answer) {
             if (json) {
                 // JSON escapes only the ASCII controls; the escapes added here are JSON too.
@@ -97,30 +108,67 @@ final class GroupsCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "list", description = "Lists all groups.")
-    static final class Listing extends JsonApiCommand {
-        @Mixin private ListOptions list = new ListOptions();
+    /** Reads the figures of all nodes, or of the one that is asked. */
+    abstract static class Reading extends JsonApiCommand {
+        @Mixin ListOptions list = new ListOptions();
 
         @Option(
                 names = "--all-nodes",
                 description =
-                        "Add up the figures of all nodes; implied by the options that search, sort"
-                                + " or limit.")
+                        "With --json, add up the figures of all nodes, as tables do; implied by the"
+                                + " options that search, sort or limit.")
         private boolean allNodes;
 
+        Reading(CommandContext context) {
+            super(context);
+        }
+
+        abstract JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed;
+
+        /** The query for one node's figures; null if that route cannot answer. */
+        abstract @Nullable Map<String, String> localQuery() throws AdminClient.Failed;
+
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            Map<String, String> local = allNodes || list.isSet() ? null : localQuery();
+            if (local != null && printsJson()) {
+                print(broker.get("/groups", local));
+                return;
+            }
+            try {
+                print(ofAllNodes(broker));
+            } catch (AdminClient.Failed e) {
+                // A broker without tokens serves only this route to other machines.
+                if (local == null || !e.isForbidden()) {
+                    throw e;
+                }
+                print(broker.get("/groups", local));
+            }
+        }
+    }
+
+    @Command(name = "list", description = "Lists all groups, and what needs attention.")
+    static final class Listing extends Reading {
         @Option(names = "--sort", paramLabel = "ORDER", description = "name or backlog.")
         private String sort = "";
+
+        @Option(names = "--problems", description = "Only the groups that need attention.")
+        private boolean problems;
 
         Listing(CommandContext context) {
             super(context);
         }
 
         @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(
-                    allNodes || list.isSet() || !sort.isEmpty()
-                            ? list.fetch(broker, "/api/v1/groups", Map.of("sort", sort), "items")
-                            : broker.get("/groups", Map.of()));
+        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+            Map<String, String> query =
+                    problems ? Map.of("sort", sort, "problems", "true") : Map.of("sort", sort);
+            return list.fetch(broker, "/api/v1/groups", query, "items");
+        }
+
+        @Override
+        @Nullable Map<String, String> localQuery() {
+            return sort.isEmpty() && !problems ? Map.of() : null;
         }
 
         @Override
@@ -129,28 +177,26 @@ final class GroupsCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "show", description = "Shows one group and its members.")
-    static final class Show extends JsonApiCommand {
+    @Command(
+            name = "show",
+            description =
+                    "Shows one group: options, members, running jobs, advice on scale and"
+                            + " warnings.")
+    static final class Show extends Reading {
         @Mixin private GroupArguments group = new GroupArguments();
-        @Mixin private ListOptions list = new ListOptions();
-
-        @Option(
-                names = "--all-nodes",
-                description =
-                        "Add up the figures of all nodes; implied by the options that search, sort"
-                                + " or limit.")
-        private boolean allNodes;
 
         Show(CommandContext context) {
             super(context);
         }
 
         @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(
-                    allNodes || list.isSet()
-                            ? list.fetch(broker, "/api/v1/group", group.query(), "members")
-                            : broker.get("/groups", group.query()));
+        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+            return list.fetch(broker, GROUP, group.query(), "members");
+        }
+
+        @Override
+        @Nullable Map<String, String> localQuery() throws AdminClient.Failed {
+            return group.query().containsKey("filter") ? group.query() : null;
         }
 
         @Override
@@ -163,7 +209,8 @@ final class GroupsCommand implements Callable<Integer> {
             name = "rules",
             description = {
                 "Lists the rules in the order in which they are matched, and the default.",
-                "The first rule that matches a group gives its options."
+                "A plain group takes each option from the newest runtime rule that sets it, else"
+                        + " from the first matching rule of the file."
             })
     static final class Rules extends JsonApiCommand {
         Rules(CommandContext context) {
@@ -178,25 +225,6 @@ final class GroupsCommand implements Callable<Integer> {
         @Override
         void table(JsonNode answer) {
             GroupTables.rules(answer, context.out());
-        }
-    }
-
-    @Command(name = "purge", description = "Drops a group's backlog, on all nodes.")
-    static final class Purge extends JsonApiCommand {
-        @Mixin private GroupArguments group = new GroupArguments();
-
-        Purge(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.delete("/api/v1/group/backlog", group.query()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            printLine("Messages purged: " + answer.path("purged").asLong(0));
         }
     }
 }

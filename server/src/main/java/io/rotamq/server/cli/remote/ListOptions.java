@@ -31,11 +31,18 @@ final class ListOptions {
     /** Follows the cursors, and returns the last page with the array {@code key} of all pages. */
     JsonNode fetch(AdminClient broker, String path, Map<String, String> parameters, String key)
             throws AdminClient.Failed {
+        Map<String, String> query = new HashMap<>(parameters);
+        query.put("search", search);
+        return fetch(broker, path, query, key, limit);
+    }
+
+    static JsonNode fetch(
+            AdminClient broker, String path, Map<String, String> parameters, String key, int limit)
+            throws AdminClient.Failed {
         if (limit < 1) {
             throw new AdminClient.Failed("--limit must be at least 1", ExitStatus.USAGE);
         }
         Map<String, String> query = new HashMap<>(parameters);
-        query.put("search", search);
         ArrayNode items = JsonMapper.shared().createArrayNode();
         Set<JsonNode> unreachable = new LinkedHashSet<>();
         ObjectNode page = items.objectNode();

@@ -1,6 +1,9 @@
 package io.rotamq.server.config.lint;
 
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.RawValue;
@@ -14,6 +17,8 @@ import io.rotamq.server.config.settings.RetainedSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.config.settings.SessionSettings;
 import io.rotamq.server.config.settings.Settings;
+import io.rotamq.server.config.settings.StreamSettings;
+import io.rotamq.server.config.sharing.RetryOptions;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingSettings;
 import io.rotamq.server.text.Tokens;
@@ -42,6 +47,7 @@ public final class Lint {
         }
         lint.zeroLimits();
         lint.rules();
+        lint.deadLetters(configuration);
         lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
     }
 
@@ -134,6 +140,39 @@ public final class Lint {
                 entry.assigned().keySet().forEach(setting -> strayCharacters(rule, setting));
             }
         }
+    }
+
+    /**
+     * Rejections that are discarded are left to the running broker, which knows whether any occur.
+     */
+    private void deadLetters(Configuration configuration) throws ConfigurationException {
+        unusedDeadLetterTopic(values)
+                .filter(_ -> values.get(SharingSettings.RULES).isEmpty())
+                .ifPresent(warning -> values.warn(RetryOptions.DEAD_LETTER_TOPIC, warning));
+        for (RawValue.Entry entry : values.get(SharingSettings.RULES)) {
+            if (entry.assigned().containsKey(RetryOptions.DEAD_LETTER_TOPIC)) {
+                unusedDeadLetterTopic(values.with(entry.assigned()))
+                        .ifPresent(warning -> values.warn(entry, warning));
+            }
+        }
+        for (StreamDefinition stream : configuration.streams().declared()) {
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                DeliveryPolicy policy = each.policy();
+                DeadLetterProblems.unused(policy.retry(), DeadLetterProblems.onReject(policy))
+                        .filter(_ -> policy.settle() != DeliveryPolicy.Settle.EXPLICIT)
+                        .ifPresent(
+                                problem ->
+                                        values.warn(
+                                                StreamSettings.STREAMS,
+                                                each.group() + ": " + problem.line()));
+            }
+        }
+    }
+
+    private static Optional<String> unusedDeadLetterTopic(Values scope) {
+        return DeadLetterProblems.unused(
+                        RetryOptions.policy(scope), scope.get(RetryOptions.ON_REJECT))
+                .map(Problem::line);
     }
 
     private void exposedAdmin(Listener admin, AdminAccess access) {

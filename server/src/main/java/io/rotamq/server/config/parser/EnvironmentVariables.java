@@ -10,13 +10,16 @@ import java.util.regex.Pattern;
 /**
  * Settings from the environment: {@code ROTAMQ_MQTT_PORT} sets {@code mqtt.port}. An unknown
  * variable with the prefix is an error, so that a misspelling is noticed. Exempt are those of the
- * launcher, and those that Kubernetes sets for a Service whose name begins with {@code rotamq}.
+ * launcher and the commands, and those that Kubernetes sets for a Service whose name begins with
+ * {@code rotamq}.
  */
 public final class EnvironmentVariables {
     static final String PREFIX = "ROTAMQ_";
 
     private static final List<String> LAUNCHER_VARIABLES =
             List.of("ROTAMQ_HOME", "ROTAMQ_JAVA_HOME", "ROTAMQ_JAVA_OPTS");
+
+    private static final List<String> COMMAND_VARIABLES = List.of("ROTAMQ_ADMIN", "ROTAMQ_TOKEN");
 
     /**
      * Matched with the value: a Service {@code rotamq-mqtt} defines {@code ROTAMQ_MQTT_PORT} as a
@@ -61,7 +64,7 @@ public final class EnvironmentVariables {
     private static boolean isIgnored(String variable, String value) {
         return !variable.startsWith(PREFIX)
                 || LAUNCHER_VARIABLES.contains(variable)
-                || variable.equals("ROTAMQ_TOKEN") // read by the commands
+                || COMMAND_VARIABLES.contains(variable)
                 || SERVICE_LINK.matcher(variable + "=" + value).lookingAt();
     }
 }

@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Suggests known names for a misspelt one. */
-final class Suggestions {
+public final class Suggestions {
     private static final int MAX_SUGGESTIONS = 3;
 
     private Suggestions() {}
 
     /** {@code "; did you mean mqtt.port?"}, or empty if no name is similar. */
-    static String suggestion(String name, Collection<String> known) {
+    public static String suggestion(String name, Collection<String> known) {
         List<String> similar = similar(name, known);
         return similar.isEmpty() ? "" : "; did you mean " + String.join(" or ", similar) + "?";
     }

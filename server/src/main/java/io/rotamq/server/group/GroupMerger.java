@@ -1,7 +1,9 @@
-package io.rotamq.server.api.resource;
+package io.rotamq.server.group;
 
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.api.Answers;
+import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.api.resource.GroupName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,21 +21,45 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
     private static final List<String> COUNTS =
             List.of("delivered", "acknowledged", "refused", "redispatched", "backlog");
 
-    /** Empty if the group has ended meanwhile. */
-    Optional<ObjectNode> summary(GroupName name) {
+    ObjectNode summary(GroupName name) {
         Function<JsonNode, JsonNode> select =
                 answer -> answer.path(name.toString()).path("summary");
-        Optional<ObjectNode> merged = withTotals(local, select);
-        merged.ifPresent(
-                view -> {
-                    for (String section : List.of("waiting", "dropped")) {
-                        ObjectNode sums = view.putObject(section);
-                        parts(select)
-                                .flatMap(part -> part.path(section).propertyStream())
-                                .forEach(field -> add(sums, field.getKey(), field.getValue()));
-                    }
-                });
-        return merged;
+        ObjectNode view = withTotals(local, select).orElseThrow();
+        for (String section : List.of("waiting", "disk", "dropped")) {
+            ObjectNode sums = view.putObject(section);
+            parts(select)
+                    .flatMap(part -> part.path(section).propertyStream())
+                    .forEach(field -> add(sums, field.getKey(), field.getValue()));
+        }
+        return view;
+    }
+
+    /** A node of an earlier release reports only its backlog. */
+    GroupFigures load(GroupName name) {
+        return parts(answer -> answer.path(name.toString()))
+                .map(
+                        part ->
+                                part.has("load")
+                                        ? ApiJson.MAPPER.treeToValue(
+                                                part.path("load"), GroupFigures.class)
+                                        : new GroupFigures(
+                                                part.at("/summary/waiting/messages").asLong(0),
+                                                0,
+                                                0,
+                                                0,
+                                                null,
+                                                -1,
+                                                0))
+                .reduce(GroupFigures.NONE, GroupFigures::plus);
+    }
+
+    /** The largest fraction of its disk quota that a node's part of the backlog uses. */
+    double diskUsed(GroupName name) {
+        return parts(answer -> answer.path(name.toString()).at("/summary/disk"))
+                .filter(disk -> disk.path("quota").asLong(0) > 0)
+                .mapToDouble(disk -> disk.path("bytes").asDouble(0) / disk.path("quota").asDouble())
+                .max()
+                .orElse(0);
     }
 
     /** A member's own node knows its window; the others only estimate it. */

@@ -1,55 +1,41 @@
-package io.rotamq.server.api.resource;
+package io.rotamq.server.group;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.GroupSnapshot.Waiting;
 import io.rotamq.core.share.Tally;
-import io.rotamq.server.config.sharing.SharingRules;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** The JSON views of share groups. */
-public final class GroupViews {
+/** One node's part of a group as JSON. */
+final class GroupViews {
     private GroupViews() {}
 
     /** An item of the list of groups. */
-    public static Map<String, Object> summary(GroupSnapshot group) {
+    static Map<String, Object> summary(GroupSnapshot group, Tally.Counts counts) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("share", group.shareName());
         view.put("filter", group.filter());
-        StrategyName strategy = group.settings().choice().strategy();
-        view.put("strategy", strategy.name().toLowerCase(Locale.ROOT));
+        view.put("strategy", label(group.settings().choice().strategy()));
         view.put("rule", group.settings().rule());
-        view.put("owner-shard", group.owner());
+
         view.put("members", group.members().size());
         view.put("connected", group.connected());
-        view.put("cursor", group.cursor() < 0 ? null : group.cursor());
+
         view.put("next", group.next());
-        putCounts(view, group.counts());
+        view.putAll(counts(counts));
         view.put("waiting", waiting(group.waiting()));
+
         view.put("dropped", drops(group.drops()));
         return view;
     }
 
-    /**
-     * One group with its settings and members.
-     *
-     * @param localNode the name of this node
-     */
-    static Map<String, Object> details(GroupSnapshot group, String localNode) {
-        Map<String, Object> view = summary(group);
-        view.put("settings", SharingRules.describe(group.settings()));
-        view.put(
-                "members",
-                group.members().stream().map(member -> member(member, localNode)).toList());
-        return view;
-    }
-
-    public static Map<String, Object> member(MemberSnapshot member, String localNode) {
+    static Map<String, Object> member(MemberSnapshot member, String localNode) {
         Map<String, Object> view = new LinkedHashMap<>();
         ConnectionSnapshot connection = member.connection();
         view.put("client-id", member.clientId());
@@ -65,15 +51,24 @@ public final class GroupViews {
         view.put("qos", member.qos());
         view.put("keeps-turn", member.keepsTurn());
         view.put("key-filters", member.keyFilters());
-        putCounts(view, member.counts());
+        view.put(
+                "state",
+                connection == null ? "offline" : member.work().standby() ? "standby" : "active");
+        view.put("in-flight", member.work().inflight());
+        view.put(
+                "longest-running-seconds",
+                GroupFigures.seconds((double) member.work().runningMillis()));
+        view.putAll(counts(member.counts()));
         return view;
     }
 
-    public static void putCounts(Map<String, Object> view, Tally.Counts counts) {
+    static Map<String, Long> counts(Tally.Counts counts) {
+        Map<String, Long> view = new LinkedHashMap<>();
         view.put("delivered", counts.delivered());
         view.put("acknowledged", counts.acknowledged());
         view.put("refused", counts.refused());
         view.put("redispatched", counts.redispatched());
+        return view;
     }
 
     private static Map<String, Object> waiting(Waiting waiting) {
@@ -93,5 +88,13 @@ public final class GroupViews {
         Map<String, Object> view = new LinkedHashMap<>();
         drops.forEach((reason, count) -> view.put(reason.label(), count));
         return view;
+    }
+
+    static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    static List<String> labels(Enum<?>[] values) {
+        return Stream.of(values).map(GroupViews::label).toList();
     }
 }

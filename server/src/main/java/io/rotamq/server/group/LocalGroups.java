@@ -1,80 +1,69 @@
-package io.rotamq.server.api.resource;
+package io.rotamq.server.group;
 
-import io.rotamq.core.Node;
 import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.share.Tally;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.Futures;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.resource.SessionReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** This node's part of each group: its backlog, its counts and its members' connections. */
-record LocalGroups(Node node, String nodeName) {
+record LocalGroups(GroupDirectory groups, String nodeName) {
     /** The groups to describe, and the client identifiers of the members to include. */
     record Selection(List<GroupName> groups, Set<String> members) {}
-
-    @Nullable Group find(GroupName name) throws ApiException {
-        return node.group(name.share(), GroupName.parseFilter(name.filter()));
-    }
 
     /** The size of each backlog that is not empty, by group. */
     JsonNode backlogs() {
         ObjectNode sizes = ApiJson.MAPPER.createObjectNode();
-        node.forEachGroup(
-                group -> {
-                    int pending = group.pending();
-                    if (pending > 0) {
-                        sizes.put(GroupName.of(group).toString(), pending);
-                    }
-                });
+        groups.node()
+                .forEachGroup(
+                        group -> {
+                            int pending = group.pending();
+                            if (pending > 0) {
+                                sizes.put(GroupName.of(group).toString(), pending);
+                            }
+                        });
         return sizes;
     }
 
-    /** By group, its {@code summary} and its {@code members} by client identifier. */
+    /**
+     * By group, its {@code summary}, its {@code load} and its {@code members} by client identifier.
+     */
     JsonNode describe(Selection selection) throws ApiException {
         Map<String, Integer> queued = new HashMap<>();
-        new SessionReader(node.admin())
+        new SessionReader(groups.node().admin())
                 .read(List.copyOf(selection.members()), SessionStatus::of)
                 .forEach(session -> queued.put(session.clientId(), session.queued()));
-        Map<String, String> streams = new HashMap<>();
-        node.streams()
-                .catalog()
-                .streams()
-                .forEach(
-                        stream ->
-                                stream.subscriptions()
-                                        .forEach(
-                                                each ->
-                                                        streams.put(
-                                                                each.group().toString(),
-                                                                stream.name())));
-        Map<String, Object> groups = new HashMap<>();
+        Map<String, Object> parts = new HashMap<>();
         for (GroupName name : selection.groups()) {
-            Group group = find(name);
-            if (group != null) {
-                GroupSnapshot snapshot = group.snapshot();
-                Map<String, Object> summary = GroupViews.summary(snapshot);
-                summary.keySet().removeAll(Set.of("owner-shard", "cursor")); // these differ by node
-                GroupViews.putCounts(summary, group.totals());
-                summary.put("stream", streams.get(name.toString()));
-                groups.put(
-                        name.toString(),
-                        Map.of(
-                                "summary",
-                                summary,
-                                "members",
-                                members(group, snapshot, selection.members(), queued)));
-            }
+            Group group = groups.find(name);
+            GroupSnapshot snapshot = groups.snapshot(name);
+            parts.put(
+                    name.toString(),
+                    Map.of(
+                            "summary",
+                                    GroupViews.summary(
+                                            snapshot,
+                                            group == null ? Tally.Counts.NONE : group.totals()),
+                            "load", GroupFigures.of(snapshot),
+                            "members",
+                                    group == null
+                                            ? Map.of()
+                                            : members(
+                                                    group, snapshot, selection.members(), queued)));
         }
-        return ApiJson.MAPPER.valueToTree(groups);
+        return ApiJson.MAPPER.valueToTree(parts);
     }
 
     private Map<String, Object> members(
@@ -85,7 +74,8 @@ record LocalGroups(Node node, String nodeName) {
                         ? Map.of()
                         : Futures.call(
                                 then ->
-                                        node.admin()
+                                        groups.node()
+                                                .admin()
                                                 .shard(group.owner())
                                                 .backlogs(group, selected, then));
         Map<String, Object> members = new HashMap<>();
@@ -105,11 +95,11 @@ record LocalGroups(Node node, String nodeName) {
      * no such group.
      */
     long purge(GroupName name) throws ApiException {
-        Group group = find(name);
+        Group group = groups.find(name);
         if (group == null) {
             return -1;
         }
-        ShardAdmin owner = node.admin().shard(group.owner());
+        ShardAdmin owner = groups.node().admin().shard(group.owner());
         long limit = group.pending();
         long purged = 0;
         boolean more = true;

@@ -1,0 +1,64 @@
+package io.rotamq.server.config.lint;
+
+import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds options of a plain or durable group under which its dead-letter topic misses messages. */
+public final class DeadLetterProblems {
+    public static final String UNREACHABLE = "dead_letters_unreachable";
+
+    private DeadLetterProblems() {}
+
+    /** No failure leads to the topic. */
+    public static Optional<Problem> unused(RetryPolicy retry, OnReject onReject) {
+        if (retry.deadLetterTopic() == null
+                || retry.maximumAttempts() > 0
+                || onReject == OnReject.DEAD_LETTER) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(
+                        UNREACHABLE,
+                        "No failed job reaches the dead-letter topic "
+                                + retry.deadLetterTopic()
+                                + ", because attempts are unlimited",
+                        "Set max-attempts, or set on-reject to dead_letter"));
+    }
+
+    public static Optional<Problem> discardsRejections(RetryPolicy retry, OnReject onReject) {
+        if (retry.deadLetterTopic() == null || onReject != OnReject.DISCARD) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(
+                        "rejections_discarded",
+                        "Jobs that a worker rejects are discarded, and do not reach the dead-letter"
+                                + " topic "
+                                + retry.deadLetterTopic(),
+                        "Set on-reject to dead_letter or redeliver"));
+    }
+
+    /** The warning for options that have just been set; at most one. */
+    public static List<String> warnings(RetryPolicy retry, OnReject onReject) {
+        return unused(retry, onReject)
+                .or(() -> discardsRejections(retry, onReject))
+                .map(Problem::line)
+                .stream()
+                .toList();
+    }
+
+    /** The same for a durable group, whose members may give jobs up themselves. */
+    public static List<String> warnings(DeliveryPolicy policy) {
+        return policy.settle() == DeliveryPolicy.Settle.EXPLICIT
+                ? List.of()
+                : warnings(policy.retry(), onReject(policy));
+    }
+
+    /** A durable group's action, as a plain group names it. */
+    public static OnReject onReject(DeliveryPolicy policy) {
+        return OnReject.valueOf(policy.onReject().name());
+    }
+}

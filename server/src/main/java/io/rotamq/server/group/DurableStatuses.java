@@ -1,0 +1,87 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.server.api.resource.GroupName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of the durable groups for one request, read when it is first needed. One thread. */
+final class DurableStatuses {
+    private static final Logger LOG = LoggerFactory.getLogger(DurableStatuses.class);
+
+    private final GroupDirectory groups;
+    private final boolean local;
+    private final Map<String, StreamStatus> streams = new HashMap<>();
+    private final Map<GroupName, SubscriptionStatus> subscriptions = new HashMap<>();
+    private boolean done;
+
+    /**
+     * @param local whether to cover only the partitions that this node leads
+     */
+    DurableStatuses(GroupDirectory groups, boolean local) {
+        this.groups = groups;
+        this.local = local;
+    }
+
+    private void readAll() {
+        done = true;
+        try {
+            (local ? groups.streams().listLocal() : groups.streams().list()).forEach(this::add);
+        } catch (StreamException e) {
+            LOG.warn("Cannot read the state of streams: {}", e.getMessage());
+        }
+    }
+
+    /** Without partitions if its stream did not answer. */
+    SubscriptionStatus of(GroupDirectory.Durable group) {
+        read(group.stream().name());
+        SubscriptionStatus status = subscriptions.get(GroupName.of(group.subscription().group()));
+        return status != null
+                ? status
+                : new SubscriptionStatus(group.subscription(), List.of(), List.of(), Map.of());
+    }
+
+    /** The partitions that the group's figures should cover but do not. */
+    int unavailable(GroupDirectory.Durable group) {
+        read(group.stream().name());
+        StreamStatus stream = streams.get(group.stream().name());
+        if (stream == null) {
+            return group.stream().partitions();
+        }
+        return local ? 0 : stream.unavailablePartitions().size();
+    }
+
+    /** The nodes that did not reply. */
+    Stream<String> unreachable() {
+        return streams.values().stream().flatMap(stream -> stream.unreachable().stream());
+    }
+
+    /** The first stream is read alone; a second means a list, for which all are read at once. */
+    private void read(String stream) {
+        if (done || streams.containsKey(stream)) {
+            return;
+        }
+        if (local || !streams.isEmpty()) {
+            readAll();
+            return;
+        }
+        try {
+            add(groups.streams().status(stream));
+        } catch (StreamException e) {
+            done = true;
+            LOG.warn("Cannot read the state of stream {}: {}", stream, e.getMessage());
+        }
+    }
+
+    private void add(StreamStatus stream) {
+        streams.put(stream.definition().name(), stream);
+        stream.subscriptions()
+                .forEach(each -> subscriptions.put(GroupName.of(each.definition().group()), each));
+    }
+}

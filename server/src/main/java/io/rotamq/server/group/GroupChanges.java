@@ -1,0 +1,295 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.lint.DeadLetterProblems;
+import io.rotamq.server.config.lint.Problem;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.text.Tokens;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Changes options where they are in force: in a durable group's subscription, and otherwise in a
+ * rule. Every route that sets options ends here, so that a change takes effect, is refused, or says
+ * which groups it left out.
+ */
+record GroupChanges(GroupDirectory groups) {
+    /** These govern SUBSCRIBE, so a rule supplies them for both kinds. */
+    private static final Set<String> ADMISSION = Set.of("enabled", "max-members");
+
+    private static final Set<String> DURABLE_ONLY = Set.of("settle", "unmatched-keys");
+    private static final Set<String> FAILURE_OPTIONS =
+            Set.of("dead-letter-topic", "max-attempts", "on-reject");
+    private static final String PAUSED = "paused";
+    private static final String STRATEGY = "strategy";
+
+    /**
+     * @param groups the number of existing groups that the change applies to
+     */
+    record Outcome(SharingRule rule, int groups, List<String> warnings) {}
+
+    /** Changes one group, which need not exist yet; returns the warnings. */
+    List<String> set(GroupName name, Map<String, String> named) throws ApiException {
+        Map<String, String> options = normalized(named);
+        if (options.isEmpty() || options.containsKey("share") || options.containsKey("filter")) {
+            throw ApiException.badRequest(
+                    "name the group in the query, and the options to set in the body");
+        }
+        GroupDirectory.Durable durable = groups.durable().get(name);
+        if (durable == null) {
+            return setRule(withPatterns(name, options), true).warnings();
+        }
+        Map<String, String> admission = new LinkedHashMap<>(options);
+        admission.keySet().retainAll(ADMISSION);
+        SharingRule rule = admission.isEmpty() ? null : parse(withPatterns(name, admission));
+        List<String> warnings = setDurable(name, durable, options);
+        if (rule != null) {
+            save(rule, true);
+        }
+        return warnings;
+    }
+
+    /** Sets a rule, and gives its options to the durable groups that it matches now. */
+    Outcome setRule(Map<String, String> texts, boolean merged) throws ApiException {
+        Map<String, String> options = normalized(texts);
+        Map<String, String> forRule = new LinkedHashMap<>(options);
+        forRule.keySet().removeAll(DURABLE_ONLY);
+        forRule.computeIfPresent(
+                STRATEGY,
+                (_, value) ->
+                        value.strip().equalsIgnoreCase("shared") ? "round_robin_per_group" : value);
+        SharingRule rule = parse(forRule);
+        options.keySet().removeAll(Set.of("share", "filter"));
+        if (options.isEmpty()) {
+            throw ApiException.badRequest(
+                    "the rule says nothing but share and filter; allowed: "
+                            + String.join(", ", SharingRule.keys()));
+        }
+        Set<GroupName> known = groups.active();
+        List<GroupName> matching = matching(rule.share(), rule.filter(), known);
+        refuseDurableOnly(options, rule, matching);
+        List<String> warnings = new ArrayList<>();
+        if (matching.isEmpty() && !isDefault(rule)) {
+            warnings.add(unmatched(rule, known));
+        }
+        int unchanged =
+                ADMISSION.containsAll(options.keySet())
+                        ? 0
+                        : setMatchingDurable(rule, matching, options, warnings);
+        if (!rule.isEmpty()) {
+            save(rule, merged);
+        }
+        boolean anyPlain = matching.isEmpty() || !groups.durable().keySet().containsAll(matching);
+        if (anyPlain && !Collections.disjoint(options.keySet(), FAILURE_OPTIONS)) {
+            warnings.addAll(
+                    deadLetterWarnings(
+                            new GroupName(rule.share().pattern(), rule.filter().pattern())));
+        }
+        return new Outcome(rule, matching.size() - unchanged, warnings);
+    }
+
+    /** Removes a runtime rule; empty if there is none, else the warnings. */
+    Optional<List<String>> resetRule(Glob share, Glob filter) throws ApiException {
+        try {
+            if (!groups.sharing().reset(share, filter)) {
+                return Optional.empty();
+            }
+        } catch (Sharing.UnconfirmedChangeException e) {
+            throw ApiException.unavailable(String.valueOf(e.getMessage()));
+        }
+        return Optional.of(keptOptions(matching(share, filter, groups.durable().keySet())));
+    }
+
+    static List<GroupName> matching(Glob share, Glob filter, Set<GroupName> known) {
+        return known.stream()
+                .filter(name -> share.matches(name.share()) && filter.matches(name.filter()))
+                .sorted(Comparator.comparing(GroupName::toString))
+                .toList();
+    }
+
+    /** The warning that durable groups do not follow the default, or the removal of a rule. */
+    static List<String> keptOptions(List<GroupName> durable) {
+        return durable.isEmpty()
+                ? List.of()
+                : List.of(
+                        "Durable groups have their own options and keep them: %s%s. Change one with rotamq groups set NAME"
+                                .formatted(
+                                        durable.getFirst(),
+                                        durable.size() == 1
+                                                ? ""
+                                                : " and " + (durable.size() - 1) + " more"));
+    }
+
+    /** Returns how many durable groups stay as they are. A rule for one group fails with it. */
+    private int setMatchingDurable(
+            SharingRule rule,
+            List<GroupName> matching,
+            Map<String, String> options,
+            List<String> warnings)
+            throws ApiException {
+        Map<GroupName, GroupDirectory.Durable> all = groups.durable();
+        List<GroupName> durable = matching.stream().filter(all::containsKey).toList();
+        if (isDefault(rule)) {
+            warnings.addAll(keptOptions(durable));
+            return durable.size();
+        }
+        int unchanged = 0;
+        for (GroupName name : durable) {
+            try {
+                warnings.addAll(setDurable(name, Objects.requireNonNull(all.get(name)), options));
+            } catch (ApiException e) {
+                if (matching.size() == 1 && !rule.share().pattern().contains("*")) {
+                    throw e;
+                }
+                unchanged++;
+                warnings.add("The durable group " + name + " was not changed: " + e.getMessage());
+            }
+        }
+        return unchanged;
+    }
+
+    private List<String> setDurable(
+            GroupName name, GroupDirectory.Durable durable, Map<String, String> options)
+            throws ApiException {
+        Map<String, String> patch = new LinkedHashMap<>(options);
+        patch.keySet().removeAll(ADMISSION);
+
+        String pausing = patch.remove(PAUSED);
+        Boolean paused =
+                pausing == null
+                        ? null
+                        : Tokens.bool(pausing)
+                                .orElseThrow(
+                                        () -> ApiRequest.invalid(PAUSED, pausing, "true or false"));
+        String stream = durable.stream().name();
+        List<String> warnings = List.of();
+        try {
+            if (!patch.isEmpty()) {
+                DeliveryPolicy policy =
+                        groups.streams()
+                                .updateSubscription(stream, name.subscription(), patch)
+                                .definition()
+                                .policy();
+                warnings =
+                        Collections.disjoint(patch.keySet(), FAILURE_OPTIONS)
+                                ? List.of()
+                                : DeadLetterProblems.warnings(policy);
+            }
+            if (paused != null) {
+                groups.streams().pause(stream, name.subscription(), paused);
+            }
+        } catch (StreamException e) {
+            throw Refusals.of(e);
+        }
+        // The backlog from the time when the group was plain still follows its rule.
+        if (Boolean.FALSE.equals(paused) && groups.settings(name).delivery().paused()) {
+            save(parse(withPatterns(name, Map.of(PAUSED, "false"))), true);
+        }
+        return warnings;
+    }
+
+    private void refuseDurableOnly(
+            Map<String, String> options, SharingRule rule, List<GroupName> matching)
+            throws ApiException {
+        Optional<String> option =
+                options.keySet().stream().filter(DURABLE_ONLY::contains).findFirst();
+        if (option.isPresent()
+                && (isDefault(rule)
+                        || matching.isEmpty()
+                        || !groups.durable().keySet().containsAll(matching))) {
+            throw ApiException.conflict(
+                    option.get()
+                            + ": only durable groups have this option; see rotamq groups"
+                            + " make-durable");
+        }
+    }
+
+    /** A pattern matches itself, so it finds the settings of the groups that the rule is for. */
+    private List<String> deadLetterWarnings(GroupName patterns) {
+        GroupSettings settings = groups.settings(patterns);
+        List<String> warnings =
+                new ArrayList<>(
+                        DeadLetterProblems.warnings(
+                                settings.retry(), settings.delivery().onReject()));
+        GroupProblems.unread(patterns, settings.retry().deadLetterTopic(), groups)
+                .map(Problem::line)
+                .ifPresent(warnings::add);
+        return warnings;
+    }
+
+    private static String unmatched(SharingRule rule, Set<GroupName> known) {
+        return GroupProblems.unmatched(
+                        rule, GroupDirectory.suggestion(rule.share().pattern(), known))
+                .line();
+    }
+
+    private static boolean isDefault(SharingRule rule) {
+        return rule.share().equals(Glob.ANY) && rule.filter().equals(Glob.ANY);
+    }
+
+    private static Map<String, String> normalized(Map<String, String> named) throws ApiException {
+        Map<String, String> options = new LinkedHashMap<>(named);
+        String type = options.remove("type");
+        if (type != null && options.put(STRATEGY, type) != null) {
+            throw ApiException.badRequest("type and strategy are the same option; give only one");
+        }
+        return options;
+    }
+
+    /** Refuses a name that a rule would read as a pattern. */
+    static GroupName literal(GroupName name) throws ApiException {
+        if (name.toString().contains("*")) {
+            throw ApiException.badRequest(
+                    "in a rule, * matches other groups too; use /api/v1/sharing/rules or rotamq"
+                            + " groups set --share");
+        }
+        return name;
+    }
+
+    private static Map<String, String> withPatterns(GroupName name, Map<String, String> options)
+            throws ApiException {
+        Map<String, String> texts = new LinkedHashMap<>(options);
+        texts.put("share", literal(name).share());
+        texts.put("filter", name.filter());
+        return texts;
+    }
+
+    private static SharingRule parse(Map<String, String> texts) throws ApiException {
+        try {
+            return SharingRule.runtime(texts);
+        } catch (ConfigurationException e) {
+            throw invalid(e);
+        }
+    }
+
+    private void save(SharingRule rule, boolean merged) throws ApiException {
+        try {
+            groups.sharing().set(rule, merged);
+        } catch (ConfigurationException e) {
+            throw invalid(e);
+        } catch (Sharing.UnconfirmedChangeException e) {
+            throw ApiException.unavailable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ApiException invalid(ConfigurationException e) {
+        return ApiException.badRequest(
+                String.valueOf(e.getMessage()).replaceFirst("^request: ", ""));
+    }
+}

@@ -1,0 +1,192 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.parser.Suggestions;
+import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.stream.DeadLetterService;
+import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.text.Tokens;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Which groups exist, and of which kind. Every node knows them all. Thread-safe. */
+public final class GroupDirectory {
+    private static final int MAX_CANDIDATES = 10;
+
+    private final Node node;
+    private final Sharing sharing;
+    private final StreamService streams;
+    private volatile Index index = new Index(new Catalog(List.of()), Map.of());
+
+    /** A durable group's definition. */
+    record Durable(StreamDefinition stream, SubscriptionDefinition subscription) {}
+
+    private record Index(Catalog catalog, Map<GroupName, Durable> groups) {}
+
+    public GroupDirectory(Node node, Sharing sharing, StreamService streams) {
+        this.node = node;
+        this.sharing = sharing;
+        this.streams = streams;
+    }
+
+    Node node() {
+        return node;
+    }
+
+    Sharing sharing() {
+        return sharing;
+    }
+
+    StreamService streams() {
+        return streams;
+    }
+
+    Map<GroupName, Durable> durable() {
+        Catalog catalog = node.streams().catalog();
+        Index known = index;
+        if (known.catalog().equals(catalog)) {
+            return known.groups();
+        }
+        Map<GroupName, Durable> groups = new HashMap<>();
+        for (StreamDefinition stream : catalog.streams()) {
+            stream.subscriptions()
+                    .forEach(
+                            each ->
+                                    groups.put(
+                                            GroupName.of(each.group()), new Durable(stream, each)));
+        }
+        index = new Index(catalog, groups);
+        return groups;
+    }
+
+    /** Null unless the group has a session on some node. */
+    @Nullable Group find(GroupName name) {
+        TopicFilter filter = TopicFilter.parse(name.filter());
+        return filter == null ? null : node.group(name.share(), filter);
+    }
+
+    /** An empty one for a group without sessions. */
+    GroupSnapshot snapshot(GroupName name) {
+        Group group = find(name);
+        return group != null
+                ? group.snapshot()
+                : new GroupSnapshot(
+                        name.share(),
+                        name.filter(),
+                        settings(name),
+                        0,
+                        -1,
+                        null,
+                        new GroupSnapshot.Waiting(0, 0, 0, 0, 0, false, false),
+                        List.of(),
+                        Map.of(),
+                        GroupSnapshot.Jobs.NONE);
+    }
+
+    /** What the rules give the group. */
+    GroupSettings settings(GroupName name) {
+        return sharing.rules().settingsOf(name.share(), name.filter());
+    }
+
+    /** The groups that have a session or are durable. */
+    Set<GroupName> active() {
+        Set<GroupName> names = new HashSet<>(durable().keySet());
+        node.forEachGroup(group -> names.add(GroupName.of(group)));
+        return names;
+    }
+
+    /** Also those of which only dead letters are left. */
+    Set<GroupName> names(DeadLetterService.Counts letters) {
+        Set<GroupName> names = active();
+        letters.byGroup()
+                .forEach(
+                        (text, count) -> {
+                            SubscriptionFilter group = SubscriptionFilter.parse(text);
+                            if (count > 0 && group != null && group.isShared()) {
+                                names.add(GroupName.of(group));
+                            }
+                        });
+        return names;
+    }
+
+    /** The existing group that a request names, by share name alone if that is unique. */
+    GroupName resolve(ApiRequest request) throws ApiException {
+        String share = GroupName.share(request);
+        GroupName exact = request.query("filter").isPresent() ? GroupName.of(request) : null;
+        if (exact != null && (find(exact) != null || durable().containsKey(exact))) {
+            return exact;
+        }
+        Set<GroupName> all = names(streams.deadLetters().counts());
+        List<GroupName> found =
+                all.stream()
+                        .filter(
+                                name ->
+                                        exact == null
+                                                ? name.share().equals(share)
+                                                : name.equals(exact))
+                        .toList();
+        if (found.size() > 1) {
+            throw ApiException.conflict(
+                    found.size()
+                            + " groups have the share name \""
+                            + Tokens.abbreviate(share)
+                            + "\"; name one of "
+                            + listed(found));
+        }
+        if (found.isEmpty()) {
+            throw missing(share, exact == null ? null : exact.filter(), all);
+        }
+        return found.getFirst();
+    }
+
+    static ApiException missing(
+            String share, @Nullable String filter, Collection<GroupName> known) {
+        return ApiException.notFound(
+                "there is no group with "
+                        + Refusals.named("share", share)
+                        + (filter == null ? "" : " and " + Refusals.named("filter", filter))
+                        + suggestion(share, known));
+    }
+
+    /** {@code "; did you mean mailer?"}, or empty if no group has that or a similar share name. */
+    static String suggestion(String share, Collection<GroupName> known) {
+        List<GroupName> same = known.stream().filter(name -> name.share().equals(share)).toList();
+        return same.isEmpty()
+                ? Suggestions.suggestion(
+                        share,
+                        known.stream()
+                                .map(GroupName::share)
+                                .map(Tokens::abbreviate)
+                                .distinct()
+                                .sorted()
+                                .toList())
+                : "; did you mean " + listed(same) + "?";
+    }
+
+    private static String listed(List<GroupName> names) {
+        return names.stream()
+                        .map(GroupName::argument)
+                        .sorted()
+                        .limit(MAX_CANDIDATES)
+                        .collect(Collectors.joining(", "))
+                + (names.size() > MAX_CANDIDATES ? ", ..." : "");
+    }
+}

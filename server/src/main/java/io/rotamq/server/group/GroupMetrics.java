@@ -1,0 +1,225 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
+import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.Tally;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.metrics.CardinalityLimit;
+import io.rotamq.server.metrics.LabelValues;
+import io.rotamq.server.metrics.MetricsSink;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.stream.DeadLetterService;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Metrics per group of either kind. Each covers this node only, so that sums over a cluster are
+ * right.
+ */
+public final class GroupMetrics implements MetricsSource {
+    private static final String PREFIX = "rotamq_share_group_";
+
+    private final GroupDirectory groups;
+    private final CardinalityLimit<Candidate> limit =
+            new CardinalityLimit<>(
+                    each -> each.name().toString(), each -> each.backlog() + each.deadLetters());
+
+    /** What is cheap to know of every group. */
+    private record Candidate(
+            GroupName name,
+            String strategy,
+            long members,
+            long backlog,
+            boolean slowed,
+            long deadLetters) {}
+
+    public GroupMetrics(GroupDirectory groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public void collect(MetricsSink sink) {
+        DurableStatuses statuses = new DurableStatuses(groups, true);
+        DeadLetterService.Counts letters = groups.streams().deadLetters().localCounts();
+        List<Candidate> all =
+                groups.names(letters).stream()
+                        .map(name -> candidate(name, statuses, letters))
+                        .toList();
+        all.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                Candidate::strategy, TreeMap::new, Collectors.toList()))
+                .forEach((strategy, some) -> sums(sink, strategy, some));
+        List<Candidate> selected = limit.select(all);
+        sink.gauge(
+                "rotamq_share_groups_omitted",
+                "Groups without series of their own because of the cardinality limit",
+                all.size() - selected.size());
+        for (Candidate each : selected) {
+            GroupSnapshot snapshot = groups.snapshot(each.name());
+            GroupState state =
+                    GroupState.of(each.name(), GroupFigures.of(snapshot), groups, statuses);
+            Series series =
+                    new Series(
+                            sink,
+                            LabelValues.bounded(snapshot.shareName()),
+                            LabelValues.bounded(snapshot.filter()));
+            series.info(state);
+            backlog(series, state, snapshot.waiting());
+            series.gauge(
+                    "dead_letters",
+                    "Stored dead letters that await a decision",
+                    each.deadLetters());
+            scale(series, state);
+
+            members(series, snapshot.members());
+            counters(series, state, snapshot);
+        }
+    }
+
+    private Candidate candidate(
+            GroupName name, DurableStatuses statuses, DeadLetterService.Counts letters) {
+        Group group = groups.find(name);
+        GroupState state = GroupState.of(name, GroupFigures.NONE, groups, statuses);
+        return new Candidate(
+                name,
+                state.strategy(),
+                group == null ? 0 : group.roster().size(),
+                state.load().backlog() + (group == null ? 0 : group.pending()),
+                group != null && group.isBehind(),
+                letters.byGroup().getOrDefault(name.toString(), 0L));
+    }
+
+    /** By strategy, because there may be too many groups for a series each. */
+    private static void sums(MetricsSink sink, String strategy, List<Candidate> groups) {
+        sink.gauge(
+                "rotamq_group_members",
+                "Sessions in share groups",
+                (double) groups.stream().mapToLong(Candidate::members).sum(),
+                "strategy",
+                strategy);
+        sink.gauge(
+                "rotamq_group_waiting_messages",
+                "Messages queued in share groups, or their lag if durable",
+                (double) groups.stream().mapToLong(Candidate::backlog).sum(),
+                "strategy",
+                strategy);
+        sink.gauge(
+                "rotamq_groups_slowed",
+                "Groups whose publishers are slowed",
+                (double) groups.stream().filter(Candidate::slowed).count(),
+                "strategy",
+                strategy);
+    }
+
+    private static void backlog(Series series, GroupState state, GroupSnapshot.Waiting backlog) {
+        series.gauge(
+                "backlog_messages",
+                "Messages in the backlog, or the lag if durable",
+                state.load().backlog());
+        series.gauge("backlog_bytes", "Bytes in the backlog of a plain group", backlog.bytes());
+        series.gauge("backpressure", "1 while publishers are slowed", backlog.behind() ? 1 : 0);
+        series.gauge("paused", "1 while the group is paused", state.paused() ? 1 : 0);
+    }
+
+    private static void scale(Series series, GroupState state) {
+        GroupFigures load = state.load();
+        series.gauge("jobs_in_flight", "Jobs that members have", load.inFlight());
+        series.gauge(
+                "useful_workers",
+                "Workers that could be busy now, given the runnable keys",
+                state.usefulWorkers());
+        series.seconds(
+                "oldest_job", "Age of the oldest unfinished message", (double) load.oldest());
+        series.seconds(
+                "longest_running_job",
+                "Longest time that a member has had a job",
+                (double) load.longestRunning());
+        if (load.jobTime() >= 0) {
+            series.seconds("job_time", "Recent mean time of a job", load.jobTime());
+        }
+    }
+
+    private static void members(Series series, List<MemberSnapshot> members) {
+        long connected = 0;
+        long window = 0;
+        long used = 0;
+        for (MemberSnapshot member : members) {
+            ConnectionSnapshot connection = member.connection();
+            if (member.node() == null && connection != null) {
+                connected++;
+                window += connection.window();
+                used += connection.used();
+            }
+        }
+        series.gauge("connected_members", "Members connected to this node", connected);
+        series.gauge("window_size", "Unacknowledged deliveries that members allow", window);
+        series.gauge("window_used", "Unacknowledged deliveries of members", used);
+    }
+
+    private void counters(Series series, GroupState state, GroupSnapshot snapshot) {
+        Group group = groups.find(state.name());
+        Tally.Counts counts = state.counts(group == null ? Tally.Counts.NONE : group.totals());
+        series.counter("delivered", "Messages sent to members", counts.delivered());
+        series.counter("acknowledged", "Deliveries acknowledged", counts.acknowledged());
+        series.counter("rejected", "Deliveries answered with an error code", counts.refused());
+        series.counter("redispatched", "Messages returned to the group", counts.redispatched());
+        series.counter(
+                "dropped",
+                "Messages dropped, for any reason",
+                Stream.concat(
+                                snapshot.drops().values().stream(),
+                                state.durableDrops().values().stream())
+                        .mapToLong(Long::longValue)
+                        .sum());
+    }
+
+    private record Series(MetricsSink sink, String share, String filter) {
+        void gauge(String name, String help, long value) {
+            sink.gauge(PREFIX + name, help, (double) value, "share", share, "filter", filter);
+        }
+
+        void seconds(String name, String help, double millis) {
+            sink.gauge(
+                    PREFIX + name + "_seconds",
+                    help,
+                    GroupFigures.seconds(millis),
+                    "share",
+                    share,
+                    "filter",
+                    filter);
+        }
+
+        void info(GroupState state) {
+            StreamDefinition stream = state.stream();
+            sink.gauge(
+                    PREFIX + "info",
+                    "The strategy or type in force, and the stream of a durable group",
+                    1,
+                    "share",
+                    share,
+                    "filter",
+                    filter,
+                    "strategy",
+                    state.strategy(),
+                    "stream",
+                    stream == null ? "" : stream.name());
+        }
+
+        void counter(String name, String help, long value) {
+            sink.counter(
+                    PREFIX + name + "_total",
+                    help,
+                    (double) value,
+                    "share",
+                    share,
+                    "filter",
+                    filter);
+        }
+    }
+}

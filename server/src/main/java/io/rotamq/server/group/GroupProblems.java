@@ -1,0 +1,200 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.lint.DeadLetterProblems;
+import io.rotamq.server.config.lint.Problem;
+import io.rotamq.server.config.sharing.SharingRule;
+import io.rotamq.server.config.sharing.SharingRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What needs attention in a group, each with its fix. */
+final class GroupProblems {
+    private static final long LAGGING_MILLIS = 60_000;
+    private static final double DISK_NEARLY_FULL = 0.8;
+    private static final int MAX_UNMATCHED_RULES = 20;
+
+    private final GroupState group;
+    private final GroupFigures load;
+    private final String argument;
+    private final List<Problem> found = new ArrayList<>();
+
+    GroupProblems(GroupState group) {
+        this.group = group;
+        this.load = group.load();
+        this.argument = group.name().argument();
+    }
+
+    List<Problem> list() {
+        return found;
+    }
+
+    GroupProblems progress(int connected) {
+        String waiting = count(load.backlog(), "message waits", "messages wait");
+        if (group.paused()) {
+            add(
+                    "paused",
+                    "The group is paused; " + waiting,
+                    "Run rotamq groups resume " + argument);
+        } else if (connected == 0 && load.backlog() > 0) {
+            add(
+                    "no_workers",
+                    "No worker is connected, and " + waiting,
+                    "Start a worker that subscribes to " + group.name());
+        }
+        if (load.isStuck(load.longestRunning())) {
+            add(
+                    "stuck_job",
+                    "Worker %s has had a job for %s s"
+                            .formatted(
+                                    Objects.requireNonNullElse(load.slowestMember(), "?"),
+                                    load.longestRunning() / 1_000),
+                    "If it hangs, disconnect it with rotamq clients disconnect"
+                            + (group.retry().ackTimeout() > 0
+                                    ? ""
+                                    : ", and set ack-timeout so that such jobs return by"
+                                            + " themselves"));
+        } else if (!group.paused()
+                && connected > 0
+                && load.backlog() > 0
+                && load.oldest() >= LAGGING_MILLIS) {
+            add(
+                    "lagging",
+                    "The oldest job is %s s old, and %s".formatted(load.oldest() / 1_000, waiting),
+                    group.usefulWorkers() > connected
+                            ? "Add workers: %s could be busy".formatted(group.usefulWorkers())
+                            : "More workers would not help; look for a slow key, retries or key"
+                                    + " filters that match nothing");
+        }
+        return this;
+    }
+
+    /** Of the node whose part of the backlog is nearest to its quota. */
+    GroupProblems disk(double used) {
+        if (used >= DISK_NEARLY_FULL) {
+            add(
+                    "disk_quota",
+                    "The backlog uses %d%% of its disk quota; at the quota, the overflow policy applies"
+                            .formatted(Math.round(used * 100)),
+                    "Add workers, or raise storage.queues.max-bytes");
+        }
+        return this;
+    }
+
+    GroupProblems partitions(int unavailable) {
+        if (unavailable > 0) {
+            add(
+                    "partitions_unavailable",
+                    count(unavailable, "partition has", "partitions have")
+                            + " no leader, or did not reply; the figures do not cover them",
+                    "Check the nodes with rotamq cluster status");
+        }
+        return this;
+    }
+
+    /**
+     * @param waiting the dead letters that await a decision
+     * @param rejected the deliveries that members rejected
+     */
+    GroupProblems deadLetters(long waiting, long rejected, GroupDirectory groups) {
+        if (waiting > 0) {
+            add(
+                    "dead_letters",
+                    count(waiting, "dead letter awaits", "dead letters await") + " a decision",
+                    "List, redrive or discard them with rotamq groups dead-letters " + argument);
+        }
+        if (!settlesExplicitly()) {
+            DeadLetterProblems.unused(group.retry(), group.onReject()).ifPresent(found::add);
+        }
+        unread(group.name(), group.retry().deadLetterTopic(), groups).ifPresent(found::add);
+        if (rejected > 0) {
+            DeadLetterProblems.discardsRejections(group.retry(), group.onReject())
+                    .ifPresent(found::add);
+        }
+        return this;
+    }
+
+    private boolean settlesExplicitly() {
+        SubscriptionStatus status = group.status();
+        return status != null
+                && (status.definition().policy().settle() == DeliveryPolicy.Settle.EXPLICIT
+                        || status.jobs().consumers().stream()
+                                .anyMatch(JobStatus.ConsumerJobs::explicit));
+    }
+
+    /** Neither a stream nor a subscription other than the group's own takes its dead letters. */
+    static Optional<Problem> unread(
+            GroupName name, @Nullable TopicName topic, GroupDirectory groups) {
+        if (topic == null
+                || groups.streams().capturing(topic).isPresent()
+                || !groups.node()
+                        .streams()
+                        .host()
+                        .routes()
+                        .match(topic)
+                        .without(name.toString())
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(
+                        DeadLetterProblems.UNREACHABLE,
+                        "Dead letters are dropped, because nothing stores or subscribes to "
+                                + topic,
+                        "Keep them in a stream with rotamq groups dead-letters NAME --store, or"
+                                + " subscribe to the topic"));
+    }
+
+    /** The rules that match no group, while one with nearly their name exists. */
+    static List<Problem> mistypedRules(SharingRules rules, Set<GroupName> groups) {
+        Map<String, List<GroupName>> byShare =
+                groups.stream().collect(Collectors.groupingBy(GroupName::share));
+        return Stream.concat(rules.runtime().stream(), rules.file().stream())
+                .filter(rule -> !rule.share().pattern().contains("*"))
+                .filter(
+                        rule ->
+                                byShare.getOrDefault(rule.share().pattern(), List.of()).stream()
+                                        .noneMatch(name -> rule.filter().matches(name.filter())))
+                .limit(MAX_UNMATCHED_RULES)
+                .flatMap(
+                        rule -> {
+                            String suggestion =
+                                    GroupDirectory.suggestion(rule.share().pattern(), groups);
+                            return suggestion.isEmpty()
+                                    ? Stream.empty()
+                                    : Stream.of(unmatched(rule, suggestion));
+                        })
+                .toList();
+    }
+
+    static Problem unmatched(SharingRule rule, String suggestion) {
+        return new Problem(
+                "unmatched_rule",
+                "The rule for %s and %s matches no group now%s"
+                        .formatted(
+                                Refusals.named("share", rule.share().pattern()),
+                                Refusals.named("filter", rule.filter().pattern()),
+                                suggestion),
+                "If the name is wrong, remove the rule with rotamq groups reset, or from the file");
+    }
+
+    private void add(String kind, String text, String fix) {
+        found.add(new Problem(kind, text, fix));
+    }
+
+    private static String count(long n, String one, String many) {
+        return n + " " + (n == 1 ? one : many);
+    }
+}

@@ -1,0 +1,234 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.Tally;
+import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.api.Answers;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.config.lint.Problem;
+import io.rotamq.server.stream.DeadLetterService;
+import io.rotamq.server.stream.StreamViews;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Builds the views of groups of either kind for one request, from this node or from all. One
+ * thread.
+ */
+final class GroupReport {
+    private final GroupDirectory groups;
+    private final String localNode;
+    private final Source source;
+    private final DurableStatuses statuses;
+    private final DeadLetterService.Counts deadLetters;
+    private final Set<String> unreachable = new TreeSet<>();
+
+    /** Gets the nodes' parts of the groups. */
+    @FunctionalInterface
+    interface Source {
+        Answers<JsonNode> describe(LocalGroups.Selection selection) throws ApiException;
+    }
+
+    private GroupReport(LocalGroups local, Source source, boolean localOnly) {
+        this.groups = local.groups();
+        this.localNode = local.nodeName();
+        this.source = source;
+        this.statuses = new DurableStatuses(groups, localOnly);
+        DeadLetterService letters = groups.streams().deadLetters();
+        this.deadLetters = localOnly ? letters.localCounts() : letters.counts();
+    }
+
+    static GroupReport ofAllNodes(LocalGroups local, Source source) {
+        return new GroupReport(local, source, false);
+    }
+
+    static GroupReport ofThisNode(LocalGroups local) {
+        return new GroupReport(
+                local,
+                selection ->
+                        new Answers<>(
+                                new TreeMap<>(Map.of(local.nodeName(), local.describe(selection))),
+                                List.of()),
+                true);
+    }
+
+    Set<GroupName> names() {
+        return groups.names(deadLetters);
+    }
+
+    /** 0 for a plain group. */
+    long lag(GroupName name) {
+        GroupDirectory.Durable durable = groups.durable().get(name);
+        return durable == null ? 0 : statuses.of(durable).lag();
+    }
+
+    /** The nodes that have failed to reply so far. */
+    Set<String> unreachable() {
+        statuses.unreachable().forEach(unreachable::add);
+        return unreachable;
+    }
+
+    List<ObjectNode> summaries(List<GroupName> names) throws ApiException {
+        GroupMerger merger = ask(names, Set.of());
+        return names.stream().map(name -> summary(state(name, merger), merger)).toList();
+    }
+
+    /** The summary, with the options in force, the running jobs, and these members. */
+    ObjectNode details(GroupName name, List<MemberSnapshot> members) throws ApiException {
+        GroupMerger merger =
+                ask(
+                        List.of(name),
+                        members.stream().map(MemberSnapshot::clientId).collect(Collectors.toSet()));
+        GroupState group = state(name, merger);
+        ObjectNode view = summary(group, merger);
+        SubscriptionStatus status = group.status();
+        StreamDefinition stream = group.stream();
+        Map<String, JobStatus.ConsumerJobs> consumers = new HashMap<>();
+        ArrayNode jobs = view.putArray("jobs");
+        if (status != null) {
+            status.jobs().consumers().forEach(each -> consumers.put(each.clientId(), each));
+            status.jobs().running().forEach(job -> job(jobs.addObject(), job));
+        }
+        ArrayNode listed = view.putArray("members");
+        for (MemberSnapshot member : members) {
+            merger.member(name, member)
+                    .ifPresent(
+                            each ->
+                                    listed.add(
+                                            member(each, group, consumers.get(member.clientId()))));
+        }
+        boolean inFile =
+                stream != null && groups.streams().isInFile(stream.name(), name.subscription());
+        return view.putPOJO("settings", group.options())
+                .putPOJO("strategies", GroupState.strategies(status != null))
+                .put(
+                        "read-only",
+                        inFile
+                                ? "The configuration file declares this group: change its options"
+                                        + " there, and restart the broker"
+                                : null)
+                .putPOJO(
+                        "cursors",
+                        status == null ? List.of() : StreamViews.of(status).get("cursors"));
+    }
+
+    private GroupMerger ask(List<GroupName> names, Set<String> members) throws ApiException {
+        Answers<JsonNode> answers = source.describe(new LocalGroups.Selection(names, members));
+        unreachable.addAll(answers.unreachable());
+        return new GroupMerger(answers, localNode);
+    }
+
+    private GroupState state(GroupName name, GroupMerger merger) {
+        return GroupState.of(name, merger.load(name), groups, statuses);
+    }
+
+    private ObjectNode summary(GroupState group, GroupMerger merger) {
+        ObjectNode view = merger.summary(group.name());
+        GroupFigures load = group.load();
+        StreamDefinition stream = group.stream();
+        view.put("strategy", group.strategy())
+                .put("stream", stream == null ? null : stream.name())
+                .put("durable", stream != null)
+                .put("paused", group.paused())
+                .put("in-flight", load.inFlight());
+        view.withObjectProperty("waiting").put("messages", load.backlog());
+        if (stream != null) {
+            GroupViews.counts(group.counts(Tally.Counts.NONE)).forEach(view::put);
+            ObjectNode dropped = view.withObjectProperty("dropped");
+            group.durableDrops()
+                    .forEach(
+                            (reason, count) ->
+                                    dropped.put(reason, dropped.path(reason).asLong(0) + count));
+            view.put("rule", GroupState.DURABLE_RULE).putNull("next");
+        }
+        view.putObject("scale")
+                .put("oldest-job-seconds", GroupFigures.seconds((double) load.oldest()))
+                .put(
+                        "longest-running-seconds",
+                        GroupFigures.seconds((double) load.longestRunning()))
+                .put(
+                        "job-seconds",
+                        load.jobTime() < 0
+                                ? null
+                                : Double.valueOf(GroupFigures.seconds(load.jobTime())))
+                .put("useful-workers", group.usefulWorkers());
+        long waiting = deadLetters(view.putObject("dead-letters"), group);
+        GroupDirectory.Durable durable = groups.durable().get(group.name());
+        List<Problem> problems =
+                new GroupProblems(group)
+                        .partitions(durable == null ? 0 : statuses.unavailable(durable))
+                        .progress(view.path("connected").asInt(0))
+                        .disk(merger.diskUsed(group.name()))
+                        .deadLetters(waiting, view.path("refused").asLong(0), groups)
+                        .list();
+        return view.set("problems", ApiJson.MAPPER.valueToTree(problems));
+    }
+
+    /** Returns how many await a decision. */
+    private long deadLetters(ObjectNode view, GroupState group) {
+        TopicName topic = group.retry().deadLetterTopic();
+        String stream =
+                topic == null
+                        ? null
+                        : groups.streams()
+                                .capturing(topic)
+                                .map(StreamDefinition::name)
+                                .orElse(null);
+        long waiting = deadLetters.byGroup().getOrDefault(group.name().toString(), 0L);
+        view.put("topic", Objects.toString(topic, null))
+                .put("stream", stream)
+                .put(
+                        "waiting",
+                        waiting == 0 && (stream == null || !deadLetters.complete())
+                                ? null
+                                : Long.valueOf(waiting));
+        return waiting;
+    }
+
+    /**
+     * @param durable null unless the member consumes a stream
+     */
+    private static ObjectNode member(
+            ObjectNode view, GroupState group, JobStatus.@Nullable ConsumerJobs durable) {
+        boolean connected = view.path("connected").asBoolean(false);
+        boolean standby =
+                group.status() == null
+                        ? view.path("state").asString("").equals("standby")
+                        : durable != null && durable.standby();
+        // A node of an earlier release reports none of this.
+        long inFlight = view.path("in-flight").asLong(0);
+        double running = view.path("longest-running-seconds").asDouble(0);
+        if (durable != null && durable.running() > 0) {
+            inFlight = durable.running();
+            running = GroupFigures.seconds((double) durable.oldestAge());
+        }
+        return view.put("state", !connected ? "offline" : standby ? "standby" : "active")
+                .put("in-flight", inFlight)
+                .put("longest-running-seconds", running)
+                .put("stuck", inFlight > 0 && group.load().isStuck(Math.round(running * 1e3)));
+    }
+
+    private static void job(ObjectNode view, JobStatus.RunningJob job) {
+        view.put("client-id", job.consumer())
+                .put("partition", job.partition())
+                .put("offset", job.offset())
+                .put("key", job.key())
+                .put("attempt", job.attempt())
+                .put("running-seconds", GroupFigures.seconds((double) job.age()));
+    }
+}

@@ -1,0 +1,133 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.share.Tally;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.config.lint.DeadLetterProblems;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.config.sharing.SharingRules;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is really in force for a group: its subscription's options and figures if it is durable,
+ * else its rule's.
+ *
+ * @param settings what the rules give it
+ * @param status null for a plain group
+ */
+record GroupState(
+        GroupName name,
+        GroupSettings settings,
+        @Nullable StreamDefinition stream,
+        @Nullable SubscriptionStatus status,
+        GroupFigures load) {
+
+    /** Stands for the rule in the views of a durable group. */
+    static final String DURABLE_RULE = "durable subscription";
+
+    /**
+     * @param plain the figures of the group's own backlog
+     */
+    static GroupState of(
+            GroupName name, GroupFigures plain, GroupDirectory groups, DurableStatuses statuses) {
+        GroupDirectory.Durable durable = groups.durable().get(name);
+        if (durable == null) {
+            return new GroupState(name, groups.settings(name), null, null, plain);
+        }
+        SubscriptionStatus status = statuses.of(durable);
+        return new GroupState(
+                name,
+                groups.settings(name),
+                durable.stream(),
+                status,
+                GroupFigures.of(status, plain));
+    }
+
+    String strategy() {
+        return status == null
+                ? GroupViews.label(settings.choice().strategy())
+                : status.definition().type().label();
+    }
+
+    boolean paused() {
+        return status == null ? settings.delivery().paused() : status.definition().paused();
+    }
+
+    RetryPolicy retry() {
+        return status == null ? settings.retry() : status.definition().policy().retry();
+    }
+
+    OnReject onReject() {
+        return status == null
+                ? settings.delivery().onReject()
+                : DeadLetterProblems.onReject(status.definition().policy());
+    }
+
+    /** How many workers could be busy now. */
+    long usefulWorkers() {
+        long jobs = paused() ? Math.min(load.runnable(), load.inFlight()) : load.runnable();
+        return switch (strategy()) {
+            case "exclusive" -> Math.min(jobs, 1);
+            case "failover" -> Math.min(jobs, stream == null ? 1 : stream.partitions());
+            default -> jobs;
+        };
+    }
+
+    /** A durable group's deliveries are counted by its stream, also while it has no members. */
+    Tally.Counts counts(Tally.Counts ofMembers) {
+        return status == null
+                ? ofMembers
+                : new Tally.Counts(
+                        status.count(SubscriptionCounter.DELIVERED),
+                                status.count(SubscriptionCounter.ACKNOWLEDGED),
+                        status.count(SubscriptionCounter.REJECTED),
+                                status.count(SubscriptionCounter.REDELIVERED));
+    }
+
+    /** What the stream's dispatch gave up, by the name of its counter. */
+    Map<String, Long> durableDrops() {
+        Map<String, Long> drops = new LinkedHashMap<>();
+        for (SubscriptionCounter counter :
+                List.of(
+                        SubscriptionCounter.DISCARDED,
+                        SubscriptionCounter.SKIPPED,
+                        SubscriptionCounter.EXPIRED,
+                        SubscriptionCounter.REMOVED)) {
+            if (status != null && status.count(counter) > 0) {
+                drops.put(counter.label(), status.count(counter));
+            }
+        }
+        return drops;
+    }
+
+    /** By the keys that a change takes. */
+    Map<String, Object> options() {
+        if (status == null || stream == null) {
+            return SharingRules.describe(settings);
+        }
+        Map<String, Object> options = new LinkedHashMap<>();
+        options.put("strategy", strategy());
+        options.put("key", StreamOptions.describe(stream.key()));
+        options.put("max-members", settings.maximumMembers());
+        options.putAll(StreamOptions.describe(status.definition()));
+        options.keySet().removeAll(Set.of("share", "filter", "type", "start"));
+        options.put("paused", paused());
+        return options;
+    }
+
+    /** The values that {@code strategy} may take. */
+    static List<String> strategies(boolean durable) {
+        return GroupViews.labels(
+                durable ? SubscriptionType.values() : GroupSettings.StrategyName.values());
+    }
+}

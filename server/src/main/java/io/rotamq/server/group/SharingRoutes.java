@@ -1,0 +1,122 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.Role;
+import io.rotamq.server.api.Route;
+import io.rotamq.server.api.resource.GroupName;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.config.sharing.SharingRules;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The sharing rules, and the main settings of all groups or of one. */
+public record SharingRoutes(GroupDirectory groups) implements ApiModule {
+    private static final String PATH = "/api/v1/sharing";
+    private static final String RULES = "/sharing/rules";
+    private static final GroupName ALL = new GroupName("*", "*");
+
+    @Override
+    public List<Route> routes() {
+        List<Route> routes = new ArrayList<>();
+        routes.add(Route.get(PATH, request -> show(scope(request), List.of())));
+        routes.add(Route.patch(PATH, this::update));
+        routes.add(Route.delete(PATH, this::reset));
+        RulesHandler rules = new RulesHandler(groups);
+        for (Route route :
+                List.of(
+                        Route.get(RULES, _ -> rules.show()),
+                        Route.put(RULES, request -> rules.set(request, false)),
+                        Route.patch(RULES, request -> rules.set(request, true)),
+                        Route.delete(RULES, rules::reset))) {
+            routes.add(
+                    route.exposedTo(
+                            route.role() == Role.VIEWER
+                                    ? Route.Exposure.ANYONE
+                                    : Route.Exposure.SAME_SITE));
+            routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
+        }
+        return routes;
+    }
+
+    @Override
+    public String openApi() {
+        return "/openapi/sharing.yaml";
+    }
+
+    /** Null for all groups. A group that is named with its filter need not exist yet. */
+    private @Nullable GroupName scope(ApiRequest request) throws ApiException {
+        if (request.query().isEmpty()) {
+            return null;
+        }
+        return request.query("filter").isPresent()
+                ? GroupName.of(request)
+                : groups.resolve(request);
+    }
+
+    private Map<String, Object> show(@Nullable GroupName group, List<String> warnings) {
+        SharingRules rules = groups.sharing().rules();
+        GroupSettings settings = group == null ? rules.defaults() : groups.settings(group);
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put(
+                "enabled",
+                group == null
+                        ? rules.enabledByDefault()
+                        : rules.enabled(group.share(), group.filter()));
+        Map<String, Object> options = SharingRules.describe(settings);
+        Stream.of("strategy", "initial-pick", "key")
+                .forEach(key -> view.put(key, options.get(key)));
+        view.put("rule", settings.rule());
+        GroupDirectory.Durable durable = group == null ? null : groups.durable().get(group);
+        if (durable != null) {
+            view.put("strategy", durable.subscription().type().label());
+            view.put("key", StreamOptions.describe(durable.stream().key()));
+            view.put("rule", GroupState.DURABLE_RULE);
+        }
+        GroupName patterns = group == null ? ALL : group;
+        view.put(
+                "overridden",
+                rules.runtime(new Glob(patterns.share()), new Glob(patterns.filter())).isPresent());
+        view.put("strategies", GroupState.strategies(durable != null));
+        view.put("initial-picks", GroupViews.labels(GroupSettings.InitialPick.values()));
+        if (!warnings.isEmpty()) {
+            view.put("warnings", warnings);
+        }
+        return view;
+    }
+
+    private Map<String, Object> update(ApiRequest request) throws ApiException, IOException {
+        GroupName group = scope(request);
+        Map<String, String> options = request.fields("enabled", "strategy", "initial-pick", "key");
+        if (options.isEmpty()) {
+            throw ApiException.badRequest(
+                    "nothing to set; allowed: enabled, strategy, initial-pick, key");
+        }
+        GroupChanges changes = new GroupChanges(groups);
+        return show(
+                group,
+                group == null
+                        ? changes.setRule(options, true).warnings()
+                        : changes.set(group, options));
+    }
+
+    private Map<String, Object> reset(ApiRequest request) throws ApiException {
+        GroupName group = scope(request);
+        GroupName patterns = group == null ? ALL : GroupChanges.literal(group);
+        new GroupChanges(groups).resetRule(new Glob(patterns.share()), new Glob(patterns.filter()));
+        return show(
+                group,
+                GroupChanges.keptOptions(
+                        group != null && groups.durable().containsKey(group)
+                                ? List.of(group)
+                                : List.of()));
+    }
+}

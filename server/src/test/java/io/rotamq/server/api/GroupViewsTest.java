@@ -1,0 +1,174 @@
+package io.rotamq.server.api;
+
+import static io.rotamq.server.api.ApiBroker.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.testkit.RawClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Lists, details, metrics and explanations show what is really in force. */
+class GroupViewsTest {
+    private static ApiBroker api;
+
+    @BeforeAll
+    static void start(@TempDir Path data) {
+        api = TestGroup.broker(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "durable"})
+    void everyViewShowsTheTypeAndBacklogOfAGroupWithoutWorkers(String kind) {
+        TestGroup group = new TestGroup(api, kind, "key_shared");
+        if (kind.equals("plain")) {
+            group.offlineWorker();
+        }
+        group.publish(437, 7);
+
+        group.await("/waiting/messages", 437);
+        group.await("/scale/useful-workers", 7);
+        for (JsonNode view :
+                List.of(
+                        api.get("/groups?sort=backlog&problems=true&search=" + group.name)
+                                .at("/items/0"),
+                        ApiBroker.json(group.output("groups show NAME NAME/# --json")))) {
+            assertThat(view.path("strategy").asString()).isEqualTo("key_shared");
+            assertThat(view.path("durable").asBoolean()).isEqualTo(kind.equals("durable"));
+            assertThat(view.at("/waiting/messages").asInt()).isEqualTo(437);
+            assertThat(view.path("problems").findValuesAsString("kind"))
+                    .containsExactly("no_workers");
+        }
+        assertThat(group.output("groups list"))
+                .containsPattern(group.name + "/# +key_shared +[01] +0 +437 ")
+                .contains("437 messages wait");
+        assertThat(group.output("groups list --json")).contains(group.name);
+        assertThat(group.output("sharing show NAME")).containsPattern("strategy +key_shared");
+        assertThat(group.output("groups show NAME"))
+                .contains(kind, "437 messages", "0 connected, 7 could be busy", "Start a worker");
+        assertThat(group.metric("backlog_messages")).isEqualTo("437.0");
+        assertThat(group.metric("useful_workers")).isEqualTo("7.0");
+        eventually(
+                () ->
+                        assertThat(Double.parseDouble(group.metric("oldest_job_seconds")))
+                                .isPositive());
+    }
+
+    @Test
+    void sortsDurableGroupsByTheirLag() {
+        TestGroup small = new TestGroup(api, "plain", "random");
+        TestGroup large = new TestGroup(api, "durable", "shared");
+        small.offlineWorker();
+        small.publish(2, 1);
+        large.publish(3, 1);
+
+        eventually(
+                () ->
+                        assertThat(api.all("/groups?sort=backlog&limit=2", "share"))
+                                .containsSubsequence(large.name, small.name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "durable"})
+    void showsTheStandbyAndTheRunningJob(String kind) {
+        TestGroup group = new TestGroup(api, kind, "failover");
+        RawClient first = group.worker("a");
+        group.await("/members/0/state", "active");
+        group.worker("b");
+        group.publish(3, 3);
+        first.acknowledge(first.delivery());
+        first.delivery();
+
+        group.await("/members/1/state", "standby");
+        group.await("/members/0/in-flight", 1);
+        group.await("/acknowledged", 1);
+        group.await("/scale/useful-workers", 1);
+        eventually(
+                () -> {
+                    JsonNode view = group.view();
+                    assertThat(view.at("/members/0/longest-running-seconds").asDouble())
+                            .isPositive();
+                    assertThat(view.at("/scale/job-seconds").isNumber()).isTrue();
+                    assertThat(view.path("jobs").findValuesAsString("offset"))
+                            .isEqualTo(kind.equals("durable") ? List.of("1") : List.of());
+                });
+        assertThat(group.output("groups show NAME")).containsPattern("-b .* standby");
+        assertThat(group.metric("jobs_in_flight")).isEqualTo("1.0");
+    }
+
+    @Test
+    void warnsOfAWorkerThatNeverAcknowledges() {
+        List<TestGroup> groups =
+                List.of(
+                        new TestGroup(api, "plain", "key_shared"),
+                        new TestGroup(api, "durable", "key_shared"));
+        for (TestGroup group : groups) {
+            RawClient worker = group.worker("hung");
+            group.publish(1, 1);
+            worker.delivery();
+        }
+
+        for (TestGroup group : groups) {
+            group.await("/members/0/stuck", true);
+            assertThat(group.output("groups show NAME"))
+                    .contains(
+                            "warning: Worker " + group.name + "-hung has had a job for",
+                            "ack-timeout");
+            assertThat(group.view().at("/scale/oldest-job-seconds").asDouble())
+                    .isGreaterThanOrEqualTo(10);
+        }
+    }
+
+    @Test
+    void explainNamesSubscribersAndStreamsWithoutAClient() {
+        TestGroup group = new TestGroup(api, "plain", "random");
+        assertThat(group.output("explain -t NAME/1"))
+                .contains("matches no subscriber, group or stream.");
+        api.client(group.name + "-dash").subscribe(group.name + "/+", 0);
+        group.output("streams create NAME --topic NAME/# --key topic");
+        group.worker("a");
+
+        assertThat(group.output("explain -t NAME/1"))
+                .contains(
+                        "The topic matches 1 subscriber, 1 group and stream " + group.name + ".",
+                        "subscriber " + group.name + "-dash on node local",
+                        "stored in stream " + group.name + ", partition 0");
+        assertThat(api.get("/explain?topic=" + group.name + "/1").at("/stored/key").asString())
+                .isEqualTo(group.name + "/1");
+    }
+
+    @Test
+    void theKedaExampleReadsTheNumberOfUsefulWorkers() throws IOException {
+        TestGroup group = new TestGroup(api, "durable", "key_shared");
+        group.publish(10, 4);
+        List<Object> documents = new ArrayList<>();
+        new Load(LoadSettings.builder().build())
+                .loadAllFromString(Files.readString(Path.of("../deploy/keda/workers.yaml")))
+                .forEach(documents::add);
+        JsonNode example = JsonMapper.shared().valueToTree(documents);
+        URI url = URI.create(example.findValue("url").asString().replace("billing", group.name));
+
+        api.awaitValue(
+                url.getPath().substring(Route.API.length()) + "?" + url.getQuery(),
+                "/" + example.findValue("valueLocation").asString().replace('.', '/'),
+                4);
+    }
+}

@@ -1,0 +1,102 @@
+package io.rotamq.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.RawClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
+
+/** A group of its own on a shared broker, as an operator and its workers see it. */
+final class TestGroup {
+    private static final AtomicInteger COUNT = new AtomicInteger();
+
+    final String name = "group%03d".formatted(COUNT.incrementAndGet());
+    final String subscription = "$share/" + name + "/" + name + "/#";
+    private final ApiBroker api;
+
+    /**
+     * @param kind {@code plain} or {@code durable}
+     */
+    TestGroup(ApiBroker api, String kind, String strategy) {
+        this.api = api;
+        if (kind.equals("durable")) {
+            api.call(
+                    "POST",
+                    "/streams",
+                    "{'name':'%s','topics':['%<s/#'],'key':'topic'}".formatted(name));
+            api.call(
+                    "POST",
+                    "/streams/" + name + "/subscriptions",
+                    "{'share':'%s','type':'%s'}".formatted(name, strategy));
+        } else {
+            api.call(
+                    "PATCH",
+                    "/sharing/rules",
+                    "{'share':'%s','strategy':'%s','key':'topic'}".formatted(name, strategy));
+        }
+    }
+
+    static ApiBroker broker(Path data) {
+        return new ApiBroker("storage.enabled=true", "node.data=" + data);
+    }
+
+    RawClient worker(String id) {
+        return api.worker(name + "-" + id, subscription);
+    }
+
+    /** Leaves a persistent session, so that a plain group goes on existing. */
+    void offlineWorker() {
+        worker("offline").leave();
+        await("/connected", 0);
+    }
+
+    /** Publishes jobs 0, 1, ... to so many keys in turn. */
+    void publish(int jobs, int keys) {
+        try (RawClient publisher = api.client(name + "-publisher")) {
+            for (int i = 0; i < jobs; i++) {
+                publisher.publish(name + "/" + i % keys, "job " + i, 1);
+            }
+        }
+    }
+
+    JsonNode view() {
+        return api.get("/group?share=" + name);
+    }
+
+    void await(String pointer, Object expected) {
+        api.awaitValue("/group?share=" + name, pointer, expected);
+    }
+
+    List<String> problems() {
+        return view().path("problems").findValuesAsString("kind");
+    }
+
+    /** Runs a command, in which NAME stands for the share name. */
+    Cli cli(String line) {
+        return Cli.run(Map.of("ROTAMQ_ADMIN", api.url()), line.replace("NAME", name).split(" "));
+    }
+
+    String output(String line) {
+        Cli result = cli(line);
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    /** The value of one of its metrics, without their prefix; empty if there is no such series. */
+    String metric(String metric) {
+        return api.send("GET", "/metrics", "")
+                .body()
+                .lines()
+                .filter(
+                        line ->
+                                line.startsWith("rotamq_share_group_" + metric + "{")
+                                        && line.contains("share=\"" + name + "\""))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .findFirst()
+                .orElse("");
+    }
+}
