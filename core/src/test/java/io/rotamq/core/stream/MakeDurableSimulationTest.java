@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DeliveryPolicy;
@@ -24,27 +25,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Seeded runs in which a plain {@code key_shared} group becomes durable while messages flow, with
- * shards, disks, links and clients taking steps in any order. Repeat one with {@code
- * -Dstream.seed=N}.
+ * Seeded runs in which a plain group becomes durable while messages flow, with shards, disks, links
+ * and clients taking steps in any order. Repeat one with {@code -Dstream.seed=N}.
  */
 class MakeDurableSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 300 : 15);
-    private static final GroupSettings KEY_SHARED =
-            new GroupSettings(
-                    "test",
-                    new GroupSettings.Choice(
-                            GroupSettings.StrategyName.KEY_SHARED,
-                            GroupSettings.InitialPick.RANDOM,
-                            new RoutingKey.TopicLevel(2)),
-                    GroupSettings.OfflineMembers.SKIP,
-                    GroupSettings.BacklogLimits.DEFAULTS,
-                    100);
+    private static final List<StrategyName> STRATEGIES =
+            List.of(
+                    StrategyName.KEY_SHARED,
+                    StrategyName.HASH_TOPIC,
+                    StrategyName.ROUND_ROBIN_PER_GROUP);
 
     @ParameterizedTest(name = "cluster {0}, stream exists {1}")
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void deliversEachMessageOnceAndOneOfAKeyAtATime(boolean cluster, boolean exists) {
+    void deliversEachMessageOnceAndKeepsTheOrderOfItsKey(boolean cluster, boolean exists) {
         forEachSeed(seed -> new Run(cluster, exists, seed).play());
     }
 
@@ -68,6 +63,7 @@ class MakeDurableSimulationTest {
         private final Random random;
         private final StreamWorld world;
         private final boolean exists;
+        private final StrategyName strategy;
         private final int partitions;
         private final int answering;
         private final List<StreamClient> publishers = new ArrayList<>();
@@ -83,6 +79,7 @@ class MakeDurableSimulationTest {
 
         Run(boolean cluster, boolean exists, int seed) {
             this.exists = exists;
+            strategy = STRATEGIES.get(seed % STRATEGIES.size());
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world = cluster ? new StreamCluster(random) : new StreamWorld(3, 1 << 20);
             partitions = 1 + random.nextInt(4);
@@ -140,10 +137,20 @@ class MakeDurableSimulationTest {
         }
 
         private void prepare() {
+            GroupSettings settings =
+                    new GroupSettings(
+                            "test",
+                            new GroupSettings.Choice(
+                                    strategy,
+                                    GroupSettings.InitialPick.RANDOM,
+                                    new RoutingKey.TopicLevel(2)),
+                            GroupSettings.OfflineMembers.SKIP,
+                            GroupSettings.BacklogLimits.DEFAULTS,
+                            100);
             if (world instanceof StreamCluster cluster) {
-                cluster.instances.values().forEach(each -> each.core.regroup((_, _) -> KEY_SHARED));
+                cluster.instances.values().forEach(each -> each.core.regroup((_, _) -> settings));
             } else {
-                world.node.regroup((_, _) -> KEY_SHARED);
+                world.node.regroup((_, _) -> settings);
             }
             if (exists) {
                 world.declare(StreamWorld.stream(partitions, Retention.FOREVER));
@@ -163,7 +170,9 @@ class MakeDurableSimulationTest {
                             0,
                             "billing",
                             StreamWorld.filter("orders/#"),
-                            SubscriptionType.KEY_SHARED,
+                            strategy == StrategyName.ROUND_ROBIN_PER_GROUP
+                                    ? SubscriptionType.SHARED
+                                    : SubscriptionType.KEY_SHARED,
                             exists ? Position.LATEST : Position.EARLIEST,
                             DeliveryPolicy.DEFAULTS,
                             false);
@@ -187,7 +196,12 @@ class MakeDurableSimulationTest {
 
         private void check(StreamClient.Seen seen) {
             int before = delivered.merge(seen.key(), 1, Integer::sum) - 1;
-            if (seen.sequence() != before || acknowledged.getOrDefault(seen.key(), 0) != before) {
+            boolean fromStream = seen.publish().properties().length > 0;
+            boolean overlaps =
+                    acknowledged.getOrDefault(seen.key(), 0) != before
+                            && (fromStream || strategy == StrategyName.KEY_SHARED);
+            if (strategy != StrategyName.ROUND_ROBIN_PER_GROUP
+                    && (seen.sequence() != before || overlaps)) {
                 faults.add(
                         "%s after %d deliveries and %d answers"
                                 .formatted(

@@ -66,6 +66,8 @@ class StreamEditingTest {
                         "'max-retry-delay':'9s'",
                         "'on-reject':'dead_letter'",
                         "'dead-letter-topic':'dead/elsewhere'",
+                        "'max-inflight':7",
+                        "'settle':'explicit'",
                         "'unmatched-keys':'skip'")) {
             JsonNode before = api.get(path);
             JsonNode patch = ApiBroker.json("{" + option.replace('\'', '"') + "}");

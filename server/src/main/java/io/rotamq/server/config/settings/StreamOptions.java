@@ -295,6 +295,7 @@ public final class StreamOptions {
                 RETRY_DELAY.type().show(Duration.ofMillis(plain.delivery().retryDelay())));
         options.put(
                 ON_REJECT.key(), RetryOptions.ON_REJECT.type().show(plain.delivery().onReject()));
+        options.put("max-inflight", plain.delivery().maximumInflight());
         return options;
     }
 

@@ -1,0 +1,177 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The stored dead letters of a plain group, standalone and in a cluster. */
+class DeadLetterQueueTest {
+    private static final String LETTERS = "billing-dead";
+    private static final TopicName TOPIC = TopicName.of("dead/orders");
+
+    private StreamWorld world = new StreamWorld();
+
+    /** Returns a worker that has given up so many jobs, which no subscriber waited for. */
+    private StreamClient giveUp(boolean cluster, int jobs) {
+        world = cluster ? new StreamCluster() : world;
+        configure();
+        world.change(catalog -> catalog.withDeadLetters("billing", TOPIC));
+        StreamClient worker = world.consumer("w", 10);
+        world.pass(1_000);
+        worker.work(_ -> Answer.REJECT);
+        world.publish(jobs, "k");
+        world.await(
+                () -> {
+                    world.pass(1_500);
+                    return count() == jobs;
+                });
+        worker.work().seen.clear();
+        return worker;
+    }
+
+    private void configure() {
+        GroupSettings base = GroupSettings.DEFAULTS;
+        GroupSettings settings =
+                new GroupSettings(
+                        "test",
+                        base.choice(),
+                        base.offlineMembers(),
+                        base.backlog(),
+                        100,
+                        new RetryPolicy(0, 1, 0, TOPIC),
+                        new GroupSettings.DeliveryOptions(
+                                0, GroupSettings.OnReject.DEAD_LETTER, 100, false));
+        if (world instanceof StreamCluster cluster) {
+            cluster.instances.values().forEach(each -> each.core.regroup((_, _) -> settings));
+        } else {
+            world.node.regroup((_, _) -> settings);
+        }
+    }
+
+    private DeadLetterReply ask(Action action, Long... offsets) {
+        return world.call(
+                then ->
+                        world.node
+                                .streams()
+                                .deadLetters(
+                                        LETTERS,
+                                        0,
+                                        new DeadLetterRequest(
+                                                action,
+                                                StreamWorld.GROUP,
+                                                List.of(offsets),
+                                                0,
+                                                10_000),
+                                        then));
+    }
+
+    private long count() {
+        return ask(Action.COUNT).count(StreamWorld.GROUP);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRedriveReachesTheGroupAloneAndDecisionsSurviveACrash(boolean cluster) {
+        StreamClient worker = giveUp(cluster, 4);
+        StreamClient others = world.connect("others", 10, 0).work();
+        others.subscribe("orders/#", 1);
+        others.subscribe("$share/audit/orders/#", 1);
+        world.declare(StreamWorld.stream(1, Retention.FOREVER));
+        world.pass(1_000);
+
+        assertThat(ask(Action.REDRIVE, 1L, 2L, 7L).decided()).containsExactly(1L, 2L);
+        assertThat(ask(Action.DISCARD, 0L, 1L).decided()).containsExactly(0L);
+
+        world.pass(500);
+        assertThat(worker.payloads()).containsExactly("k:1", "k:2");
+        assertThat(others.seen).isEmpty();
+        assertThat(world.streamStatus().messages()).isZero();
+        world.crash();
+        assertThat(ask(Action.LIST).listed())
+                .extracting(StreamWorld::payload)
+                .containsExactly("k:3");
+    }
+
+    @Test
+    void lettersAreKeptWhileTheGroupHasNoMember() {
+        giveUp(false, 2).kill();
+
+        assertThatThrownBy(() -> ask(Action.REDRIVE)).hasMessageContaining("has no member");
+
+        world.crash();
+        assertThat(count()).isEqualTo(2);
+    }
+
+    @Test
+    void aRedrivenJobThatFailsAgainIsANewLetter() {
+        giveUp(false, 1).work(_ -> Answer.REJECT);
+
+        ask(Action.REDRIVE);
+        world.pass(2_000);
+
+        assertThat(ask(Action.LIST).listed()).extracting(StreamRecord::offset).containsExactly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lettersFollowTheirGroupWhenItBecomesDurable(boolean cluster) {
+        StreamClient worker = giveUp(cluster, 3);
+        world.declare(SubscriptionType.KEY_SHARED, 3);
+
+        ask(Action.REDRIVE);
+
+        world.await(() -> worker.seen.size() == 3);
+        assertThat(worker.payloads()).containsExactly("k:0", "k:1", "k:2");
+        assertThat(world.read(StreamWorld.STREAM, Stream.partitionOf("k", 3)))
+                .extracting(StreamRecord::key)
+                .containsExactly("k", "k", "k");
+    }
+
+    @Test
+    void whatAnEarlierReleaseHasRedrivenAwaitsNoDecision() {
+        giveUp(false, 3);
+        world.declare(SubscriptionType.SHARED, 1);
+        String cursor = Redrive.cursorName(world.status().definition());
+        OwnedPartitions letters =
+                world.node
+                        .streams()
+                        .backend()
+                        .owned(world.node.streams().catalog().find(LETTERS).orElseThrow());
+        world.<Long>call(
+                then ->
+                        letters.partitions()
+                                .getFirst()
+                                .log()
+                                .saveCursor(cursor, 2, new byte[0], then));
+
+        world.crash();
+
+        assertThat(ask(Action.LIST).listed())
+                .extracting(StreamWorld::payload)
+                .containsExactly("k:2");
+    }
+
+    @Test
+    void manyLettersAreRedrivenInOrder() {
+        StreamClient worker = giveUp(false, 900);
+
+        assertThat(ask(Action.REDRIVE).decided()).hasSize(900);
+
+        assertThat(worker.seen).hasSize(900).extracting(StreamClient.Seen::sequence).isSorted();
+        assertThat(count()).isZero();
+    }
+}
