@@ -31,12 +31,7 @@ public record GroupName(String share, String filter) {
     }
 
     public static TopicFilter parseFilter(String text) throws ApiException {
-        TopicFilter filter = TopicFilter.parse(text);
-        if (filter == null) {
-            throw ApiRequest.invalid(
-                    "filter", text, "an MQTT topic filter; in a URL, + is %2B and # is %23");
-        }
-        return filter;
+        return Refusals.parseFilter(text);
     }
 
     public SubscriptionFilter subscription() {

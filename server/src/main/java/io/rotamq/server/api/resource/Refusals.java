@@ -2,7 +2,9 @@ package io.rotamq.server.api.resource;
 
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.text.Tokens;
 import java.util.List;
 
@@ -44,5 +46,14 @@ public final class Refusals {
             case CONFLICT -> ApiException.conflict(refusal.getMessage());
             case UNAVAILABLE -> ApiException.unavailable(refusal.getMessage());
         };
+    }
+
+    public static TopicFilter parseFilter(String text) throws ApiException {
+        TopicFilter filter = TopicFilter.parse(text);
+        if (filter == null) {
+            throw ApiRequest.invalid(
+                    "filter", text, "an MQTT topic filter; in a URL, + is %2B and # is %23");
+        }
+        return filter;
     }
 }
