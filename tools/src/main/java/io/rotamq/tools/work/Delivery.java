@@ -47,7 +47,8 @@ final class Delivery {
     /** How often the handler was unavailable for this job while others succeeded. */
     int refusals;
 
-    long doneAtLastRefusal = Long.MAX_VALUE;
+    /** The number of runs that had started when that last happened. */
+    long runsAtLastRefusal = Long.MAX_VALUE;
 
     private final byte[] payload;
     private final Map<String, String> metadata = new HashMap<>();

@@ -45,10 +45,13 @@ final class Dispatcher {
     private boolean paused;
     private boolean stopped;
     private long pauseMillis;
+    private long runsStarted;
+    private long latestSuccessfulRun;
     private Runnable onProgress = () -> {};
 
     private final class Run {
         final long started = System.nanoTime();
+        final long number = ++runsStarted;
         final boolean afterPause = status.pauseCause != null;
         final Thread thread;
         @Nullable Future<?> deadline;
@@ -191,6 +194,9 @@ final class Dispatcher {
                 pauseMillis = 0;
                 status.log("resumed");
             }
+            if (outcome instanceof Outcome.Done) {
+                latestSuccessfulRun = Math.max(latestSuccessfulRun, run.number);
+            }
             end(delivery, run.timedOut && outcome instanceof Outcome.Retry ? timedOut() : outcome);
         }
         startJobs();
@@ -239,10 +245,12 @@ final class Dispatcher {
     }
 
     private void unavailable(Delivery delivery, String cause) {
-        delivery.refusals += status.done.get() > delivery.doneAtLastRefusal ? 1 : 0;
-        delivery.doneAtLastRefusal = status.done.get();
+        // An endpoint that is shutting down still finishes older runs, so those prove nothing.
+        delivery.refusals += latestSuccessfulRun > delivery.runsAtLastRefusal ? 1 : 0;
+        delivery.runsAtLastRefusal = runsStarted;
         if (delivery.refusals >= MAX_REFUSALS) {
             // Other jobs keep succeeding, so this one is at fault and must not keep pausing them.
+            delivery.refusals = 0;
             end(delivery, new Outcome.Retry(cause, null));
             return;
         }

@@ -52,7 +52,7 @@ final class Runner implements AutoCloseable {
         if (statusInterval.isPositive()) {
             long period = statusInterval.toNanos();
             loop.scheduleAtFixedRate(
-                    () -> status.report(statusInterval), period, period, TimeUnit.NANOSECONDS);
+                    () -> report(statusInterval), period, period, TimeUnit.NANOSECONDS);
         }
         boolean accepted = stayConnected();
         stop();
@@ -73,6 +73,12 @@ final class Runner implements AutoCloseable {
     @Override
     public void close() {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private void report(Duration interval) {
+        if (drained.getCount() > 0) {
+            status.report(interval);
+        }
     }
 
     /** Returns false if it is no use trying again. */
@@ -185,7 +191,7 @@ final class Runner implements AutoCloseable {
     private void drain() {
         status.draining = true;
         if (status.running > 0) {
-            status.log("stopping; waiting for " + status.running + " running jobs");
+            status.log("stopping; jobs still running: " + status.running);
         }
         loop.schedule(this::giveUp, settings.drainTimeout().toNanos(), TimeUnit.NANOSECONDS);
         if (session != null && !session.ended.isDone()) {
@@ -197,7 +203,7 @@ final class Runner implements AutoCloseable {
     private void giveUp() {
         if (!dispatcher.isDrained()) {
             gaveUpJobs = true;
-            status.log("--drain-timeout has passed; giving up " + dispatcher.held() + " jobs");
+            status.log("--drain-timeout has passed; unfinished jobs: " + dispatcher.held());
         }
         expired = true;
         dispatcher.abandonAll();

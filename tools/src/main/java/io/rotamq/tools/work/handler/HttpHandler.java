@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Internal. POSTs each job to a URL, and maps the status of the answer to an outcome. */
 public final class HttpHandler implements JobHandler {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STALE_CONNECTION_TIME = Duration.ofSeconds(1);
     private static final int QUOTED_BYTES = 200;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern MEDIA_TYPE =
@@ -52,21 +53,15 @@ public final class HttpHandler implements JobHandler {
 
     @Override
     public Outcome run(Job job) throws InterruptedException {
+        HttpRequest request = request(job);
+        long start = System.nanoTime();
         try {
-            HttpResponse<InputStream> response =
-                    client.send(
-                            request(job),
-                            info ->
-                                    info.statusCode() / 100 == 2
-                                            ? BodySubscribers.replacing(
-                                                    InputStream.nullInputStream())
-                                            : BodySubscribers.ofInputStream());
-            return response.statusCode() / 100 == 2 ? new Outcome.Done() : failure(response);
-        } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException e) {
-            return new Outcome.Unavailable(
-                    "cannot connect to " + url.getAuthority() + ": " + describe(e));
+            return send(request);
         } catch (IOException e) {
-            return new Outcome.Retry("no answer: " + Connection.describe(e), null);
+            Outcome noAnswer = new Outcome.Retry("no answer: " + Connection.describe(e), null);
+            return System.nanoTime() - start < STALE_CONNECTION_TIME.toNanos()
+                    ? sendAgain(request, noAnswer)
+                    : noAnswer;
         }
     }
 
@@ -78,6 +73,37 @@ public final class HttpHandler implements JobHandler {
     @Override
     public void close() {
         client.shutdownNow();
+    }
+
+    private Outcome send(HttpRequest request) throws IOException, InterruptedException {
+        try {
+            HttpResponse<InputStream> response =
+                    client.send(
+                            request,
+                            info ->
+                                    info.statusCode() / 100 == 2
+                                            ? BodySubscribers.replacing(
+                                                    InputStream.nullInputStream())
+                                            : BodySubscribers.ofInputStream());
+            return response.statusCode() / 100 == 2 ? new Outcome.Done() : failure(response);
+        } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException e) {
+            return new Outcome.Unavailable(
+                    "cannot connect to " + url.getAuthority() + ": " + describe(e));
+        }
+    }
+
+    /**
+     * The client may have reused a connection that the server was closing, as HTTP/1.0 servers do
+     * after every answer. But if the server is gone now, the job may have crashed it, and must lose
+     * an attempt.
+     */
+    private Outcome sendAgain(HttpRequest request, Outcome noAnswer) throws InterruptedException {
+        try {
+            Outcome second = send(request);
+            return second instanceof Outcome.Unavailable ? noAnswer : second;
+        } catch (IOException e) {
+            return noAnswer;
+        }
     }
 
     private HttpRequest request(Job job) {
