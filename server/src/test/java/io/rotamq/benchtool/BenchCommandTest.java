@@ -69,7 +69,8 @@ class BenchCommandTest {
         "keyed --share ordered --keys 8 --rate 0, 100",
         "durable --subscribers 2 --backlog, 200",
         "durable --subscribers 3 --own-topics --mqtt 3, 100",
-        "stream --topic-prefix s/ --type key_shared --keys 16 --backlog, 100"
+        "stream --topic-prefix s/ --type key_shared --keys 16 --backlog, 100",
+        "stream --topic-prefix s/ --share explicit --settle explicit --receive-maximum 2, 100"
     })
     void accountsForEveryMessageAndLeavesNoSession(String scenario, long deliveries) {
         BenchRun run = BenchRun.against(broker.port(), scenario + " --messages 100 --json");
@@ -129,6 +130,13 @@ class BenchCommandTest {
 
         assertThat(run.status()).isOne();
         assertThat(run.out()).contains("FAILED: out of order");
+    }
+
+    @Test
+    void saysWhenTheLoadCouldNotShowReordering() {
+        BenchRun run = BenchRun.against(broker.port(), "keyed --rate 100 --messages 72");
+
+        assertThat(run.out()).contains("this load could not show reordering");
     }
 
     @Test
