@@ -1,6 +1,7 @@
 package io.rotamq.server;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.Shard;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Authenticator;
@@ -9,6 +10,7 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
@@ -169,6 +171,10 @@ public final class Broker implements RunningBroker {
             broker.sharing = sharing;
             StreamService streams = broker.openStreams(configuration);
             broker.recover();
+            PresenceSweeper presence =
+                    configuration.sys().presence()
+                            ? PresenceWiring.enable(node, broker::portOf)
+                            : null;
             loops.start(node, security.precheck());
             broker.awaitRecoveryTasks();
 
@@ -180,6 +186,9 @@ public final class Broker implements RunningBroker {
                 broker.awaitRoutes(); // which may take an adoption
             }
             broker.streamLifecycle.start(configuration.streams());
+            if (presence != null) {
+                presence.start();
+            }
             broker.listen(configuration, sharing, streams);
         } catch (IOException | StreamException e) {
             broker.stop();
@@ -226,6 +235,14 @@ public final class Broker implements RunningBroker {
         if (replication != null) {
             replication.onFenced(action);
         }
+    }
+
+    private int portOf(String listener) {
+        return listening.stream()
+                .filter(each -> each.name().equals(listener))
+                .mapToInt(Endpoint::port)
+                .findFirst()
+                .orElse(0);
     }
 
     @Override

@@ -106,6 +106,11 @@ public final class Cluster {
         watcher.ruleListener = listener;
     }
 
+    /** Gives presence every entry and change of the registry; before {@link #start}. */
+    public void presenceWatcher(Registry.Watcher presence) {
+        watcher.presence = presence;
+    }
+
     /** Gives streams every entry and change of the registry; before {@link #start}. */
     public void streamListener(RecordListener listener) {
         watcher.streamListener = listener;

@@ -34,6 +34,7 @@ final class RegistryWatcher implements Registry.Watcher {
     @Nullable OwnerListener ownerListener;
     RecordListener ruleListener = RecordListener.NONE;
     RecordListener streamListener = RecordListener.NONE;
+    Registry.@Nullable Watcher presence;
 
     RegistryWatcher(Cluster cluster, MembershipIndex index, RegistryAnnouncer announcer) {
         this.cluster = cluster;
@@ -77,6 +78,9 @@ final class RegistryWatcher implements Registry.Watcher {
             ownerListener.snapshot(owners, revision, wiped || missedWipe);
         }
         ruleListener.snapshot(rules, revision);
+        if (presence != null) {
+            presence.snapshot(entries, revision);
+        }
         hasSnapshot = true;
         applying = false;
         checkCompleteness();
@@ -106,6 +110,9 @@ final class RegistryWatcher implements Registry.Watcher {
     public void changed(List<Change> changes, long revision) {
         index.changed(changes);
         streamListener.changed(changes, revision);
+        if (presence != null) {
+            presence.changed(changes, revision);
+        }
         membership.applied(revision);
         List<Change> rules = new ArrayList<>(0);
         for (Change change : changes) {
@@ -136,6 +143,9 @@ final class RegistryWatcher implements Registry.Watcher {
     @Override
     public void outdated(String reason) {
         membership.outdated(reason);
+        if (presence != null) {
+            presence.outdated(reason);
+        }
     }
 
     @Override

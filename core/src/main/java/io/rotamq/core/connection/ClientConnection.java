@@ -11,6 +11,8 @@ import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.presence.ConnectionEvent;
+import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Backpressure;
@@ -37,6 +39,7 @@ import io.rotamq.mqtt.Will;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,6 +228,14 @@ public final class ClientConnection implements AttachedClient {
         }
     }
 
+    /** Publishes the {@code connected} event; packets are held back until {@link #accept}. */
+    void announce(ShardPresence presence, ConnectionEvent.Request request, Consumer<Boolean> then) {
+        ConnectionState peer = Objects.requireNonNull(state);
+        bufferInput();
+        peer.presence = presence.create(peer.identity, request, peer.publisher);
+        peer.presence.open(then);
+    }
+
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
     void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
@@ -391,6 +402,9 @@ public final class ClientConnection implements AttachedClient {
             Disconnection how =
                     new Disconnection(loop.clock().wallMillis(), closeReason, traffic());
             sessions.disconnected(peer.entry, peer.will, takenOver, how);
+            if (peer.presence != null) {
+                peer.presence.close(closeReason.name());
+            }
         }
     }
 }

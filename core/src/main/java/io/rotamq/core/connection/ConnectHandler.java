@@ -14,6 +14,8 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.presence.ConnectionEvent;
+import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.route.Routes;
@@ -244,7 +246,34 @@ public final class ConnectHandler {
         loop.storage().afterCommit(reply);
     }
 
+    /** The client's first message must follow its presence event. */
     private void accept(Connect connect, Connack connack, ClientConnection client) {
+        ShardPresence presence = sessions.presence();
+        if (presence == null) {
+            sendConnack(connect, connack, client);
+            return;
+        }
+        client.announce(
+                presence,
+                new ConnectionEvent.Request(
+                        connect.version().level(),
+                        policy.keepAlive(connect),
+                        connect.cleanStart(),
+                        policy.expiry(connect)),
+                announced -> {
+                    if (announced) {
+                        sendConnack(connect, connack, client);
+                    } else {
+                        refuse(
+                                connect,
+                                client,
+                                ReasonCode.SERVER_UNAVAILABLE,
+                                "the presence event cannot be recorded: connect again");
+                    }
+                });
+    }
+
+    private void sendConnack(Connect connect, Connack connack, ClientConnection client) {
         loop.meter().count(Counter.CONNECTS_ACCEPTED);
         ConnectProperties requested = connect.properties();
         client.accept(

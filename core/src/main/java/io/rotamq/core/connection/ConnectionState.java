@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.presence.PresentConnection;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Connect;
@@ -20,6 +21,9 @@ final class ConnectionState {
     final long requestedExpiry;
 
     @Nullable Will will;
+
+    /** Null while presence events are off. */
+    @Nullable PresentConnection presence;
 
     ConnectionState(Connect connect, SessionEntry entry, Identity identity) {
         this.version = connect.version();

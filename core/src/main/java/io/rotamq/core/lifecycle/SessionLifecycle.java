@@ -6,6 +6,7 @@ import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -32,6 +33,7 @@ public final class SessionLifecycle {
     private final Map<String, Integer> ending = new HashMap<>();
 
     private @Nullable ClusterSessions cluster;
+    private @Nullable ShardPresence presence;
 
     public SessionLifecycle(
             EventLoop loop,
@@ -59,6 +61,16 @@ public final class SessionLifecycle {
     /** Null on a standalone node. */
     public @Nullable ClusterSessions cluster() {
         return cluster;
+    }
+
+    /** Switches presence events on, before the shard runs. */
+    public void presence(ShardPresence events) {
+        presence = events;
+    }
+
+    /** Null while presence events are off. */
+    public @Nullable ShardPresence presence() {
+        return presence;
     }
 
     public WillScheduler wills() {

@@ -34,12 +34,7 @@ public final class DeadLetterPublisher implements DeadLetterSink {
         switch (pipeline.publishExcept(letter.subscription(), letter.toPublish(topic), publisher)) {
             case Refused refused -> done.accept(refused(letter, refused));
             case Accepted accepted ->
-                    afterCommit(
-                            accepted,
-                            () ->
-                                    afterRemoteAcks(
-                                            accepted,
-                                            () -> done.accept(outcome(letter, topic, accepted))));
+                    accepted.whenSettled(() -> done.accept(outcome(letter, topic, accepted)));
         }
     }
 
@@ -50,35 +45,12 @@ public final class DeadLetterPublisher implements DeadLetterSink {
             case null -> done.accept(Outcome.UNMATCHED);
             case Refused _ -> done.accept(Outcome.REFUSED);
             case Accepted accepted ->
-                    afterCommit(
-                            accepted,
+                    accepted.whenSettled(
                             () ->
-                                    afterRemoteAcks(
-                                            accepted,
-                                            () ->
-                                                    done.accept(
-                                                            accepted.hasFailed()
-                                                                    ? Outcome.REFUSED
-                                                                    : Outcome.PUBLISHED)));
-        }
-    }
-
-    private static void afterCommit(Accepted accepted, Runnable action) {
-        PendingCommit commit = accepted.commit();
-        if (commit == null) {
-            action.run();
-        } else {
-            commit.onSettled(action);
-            commit.submit();
-        }
-    }
-
-    private static void afterRemoteAcks(Accepted accepted, Runnable action) {
-        var remoteAcks = accepted.remoteAcks();
-        if (remoteAcks == null || remoteAcks.isSettled()) {
-            action.run();
-        } else {
-            remoteAcks.whenSettled(action);
+                                    done.accept(
+                                            accepted.hasFailed()
+                                                    ? Outcome.REFUSED
+                                                    : Outcome.PUBLISHED));
         }
     }
 

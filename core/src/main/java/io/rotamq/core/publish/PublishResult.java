@@ -48,6 +48,24 @@ public sealed interface PublishResult {
                     && (remoteAcks == null || remoteAcks.isSettled());
         }
 
+        /** Submits its commit, and runs the action once that and the other nodes have answered. */
+        public void whenSettled(Runnable action) {
+            Runnable committed =
+                    () -> {
+                        if (remoteAcks == null || remoteAcks.isSettled()) {
+                            action.run();
+                        } else {
+                            remoteAcks.whenSettled(action);
+                        }
+                    };
+            if (commit == null) {
+                committed.run();
+            } else {
+                commit.onSettled(committed);
+                commit.submit();
+            }
+        }
+
         public boolean hasFailed() {
             return commit != null && commit.hasFailed();
         }

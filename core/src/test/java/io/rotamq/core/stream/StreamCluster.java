@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.SimNetwork;
@@ -14,6 +15,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.replica.MemorySlots;
 import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Callback;
@@ -29,7 +31,7 @@ import java.util.stream.IntStream;
  * Three simulated nodes with a slot each. Clients connect to the nodes in turn, unless {@link #at}
  * names one.
  */
-final class StreamCluster extends StreamWorld {
+class StreamCluster extends StreamWorld {
     static final List<String> NAMES = List.of("n1", "n2", "n3");
     private static final int SHARDS = 2;
 
@@ -82,8 +84,18 @@ final class StreamCluster extends StreamWorld {
                             Runnable::run,
                             1 << 20);
             core.recover(Store.Progress.NONE);
+            PresenceSweeper presence =
+                    hasPresence() ? PresenceWiring.enable(core, _ -> 1883) : null;
             core.joinCluster();
-            streams.join(Callback.of(_ -> ready = true, problem -> refusal = problem.getMessage()));
+            streams.join(
+                    Callback.of(
+                            _ -> {
+                                ready = true;
+                                if (presence != null) {
+                                    presence.start();
+                                }
+                            },
+                            problem -> refusal = problem.getMessage()));
         }
 
         boolean run(int shard) {

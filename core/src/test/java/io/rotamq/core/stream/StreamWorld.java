@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -112,7 +113,15 @@ class StreamWorld {
                                     throw new AssertionError(problem);
                                 }));
         started.recover(Store.Progress.NONE);
+        if (hasPresence()) {
+            PresenceWiring.enable(started, _ -> 1883).start();
+        }
         return started;
+    }
+
+    /** Called by the constructor. */
+    boolean hasPresence() {
+        return false;
     }
 
     long wall() {

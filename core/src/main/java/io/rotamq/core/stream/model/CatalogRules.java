@@ -15,6 +15,8 @@ final class CatalogRules {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     private static final Pattern RESERVED = Pattern.compile("(?s)\\$(SYS|share|queue)(/.*)?");
 
+    private static final String PRESENCE = "$SYS/brokers/";
+
     private CatalogRules() {}
 
     static void checkStream(StreamDefinition stream, @Nullable StreamDefinition old)
@@ -39,7 +41,8 @@ final class CatalogRules {
                             + " first");
         }
         for (TopicFilter filter : stream.topics()) {
-            if (RESERVED.matcher(filter.toString()).matches()) {
+            if (RESERVED.matcher(filter.toString()).matches()
+                    && !filter.toString().startsWith(PRESENCE)) {
                 throw invalid(stream, "topics: " + filter + " is reserved for the broker");
             }
         }

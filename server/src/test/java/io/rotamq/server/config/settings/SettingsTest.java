@@ -157,6 +157,7 @@ class SettingsTest {
                     entry("retained.max-messages", "5"),
                     entry("retained.max-bytes", "1MiB"),
                     entry("sys.interval", "1m"),
+                    entry("events.presence", "true"),
                     entry("cluster.enabled", "true"),
                     entry("cluster.node", "one"),
                     entry("cluster.prefix", "/elsewhere/"),

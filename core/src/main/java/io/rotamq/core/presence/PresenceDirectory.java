@@ -1,0 +1,154 @@
+package io.rotamq.core.presence;
+
+import io.rotamq.core.presence.PresenceRecord.Holder;
+import io.rotamq.core.registry.Registry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A node's view of all presence records, and which of them it holds. Any thread. */
+public final class PresenceDirectory implements Registry.Watcher {
+
+    final Registry registry;
+    final Nodes nodes;
+
+    /** The port of a listener, by its name. */
+    final ToIntFunction<String> ports;
+
+    /** This node's announced connections, each with the check that it still has its record. */
+    final Map<PresenceRecord, Runnable> connections = new ConcurrentHashMap<>();
+
+    private final Map<String, Holder> holders = new ConcurrentHashMap<>();
+    private final Set<Long> activeSerials = ConcurrentHashMap.newKeySet();
+    private final AtomicLong serials = new AtomicLong();
+    private volatile long base;
+    private volatile long highestNumber;
+    private volatile long revision;
+    private volatile boolean current;
+
+    /** The processes that may hold records. */
+    public interface Nodes {
+        String self();
+
+        long incarnation();
+
+        /** Whether that process of another node is registered, as far as this node can tell. */
+        boolean isAlive(String node, long incarnation);
+
+        /** Whether this node is the first to look after a dead process's record of that client. */
+        boolean isResponsibleFor(String clientId);
+    }
+
+    public PresenceDirectory(Registry registry, Nodes nodes, ToIntFunction<String> ports) {
+        this.registry = registry;
+        this.nodes = nodes;
+        this.ports = ports;
+    }
+
+    @Override
+    public void snapshot(List<Registry.Entry> entries, long at) {
+        current = false;
+        base = 0;
+        Set<String> gone = new HashSet<>(holders.keySet());
+        for (Registry.Entry entry : entries) {
+            if (entry.key().startsWith(PresenceRecord.PREFIX)) {
+                gone.remove(entry.key().substring(PresenceRecord.PREFIX.length()));
+            }
+            apply(entry.key(), entry);
+        }
+        holders.keySet().removeAll(gone);
+        applied(at);
+        current = true;
+    }
+
+    @Override
+    public void changed(List<Registry.Change> changes, long at) {
+        for (Registry.Change change : changes) {
+            apply(
+                    change.key(),
+                    change instanceof Registry.Change.Written(var entry) ? entry : null);
+        }
+        applied(at);
+    }
+
+    @Override
+    public void outdated(String reason) {
+        current = false;
+    }
+
+    @Override
+    public void leaseLost() {}
+
+    private void apply(String key, Registry.@Nullable Entry entry) {
+        if (key.equals(PresenceRecord.BASE_KEY)) {
+            base = entry == null ? 0 : Long.parseLong(entry.value());
+        } else if (key.startsWith(PresenceRecord.PREFIX)) {
+            holders.compute(
+                    key.substring(PresenceRecord.PREFIX.length()),
+                    (_, _) -> entry == null ? null : PresenceRecord.parse(entry).holder());
+        }
+    }
+
+    private void applied(long at) {
+        revision = at;
+        highestNumber = Math.max(highestNumber, base + at);
+    }
+
+    /** 0 until the registry has one. */
+    long base() {
+        return base;
+    }
+
+    /** No connection that this node has heard of has a higher number. */
+    long highestNumber() {
+        return highestNumber;
+    }
+
+    /** Above all earlier numbers, which grow by less than a thousand a millisecond. */
+    long nextBase(long wallMillis) {
+        return Math.max(wallMillis * 1_000, highestNumber);
+    }
+
+    boolean isCurrent() {
+        return current;
+    }
+
+    /** Names a record that this process is about to write, until {@link #release}. */
+    Holder acquire() {
+        long serial = serials.incrementAndGet();
+        activeSerials.add(serial);
+        return new Holder(nodes.self(), nodes.incarnation(), serial);
+    }
+
+    void release(Holder holder) {
+        activeSerials.remove(holder.serial());
+    }
+
+    boolean isOwn(Holder holder) {
+        return holder.incarnation() == nodes.incarnation() && holder.node().equals(nodes.self());
+    }
+
+    /** Whether its holder will not publish the record's events. */
+    boolean isAbandoned(Holder holder) {
+        return isOwn(holder)
+                ? !activeSerials.contains(holder.serial())
+                : !nodes.isAlive(holder.node(), holder.incarnation());
+    }
+
+    /** Whether the registry has had a connection's record, but has none for its client now. */
+    boolean hasLost(PresenceRecord record, long created) {
+        return current
+                && (base != record.base() || revision >= created)
+                && !holders.containsKey(record.event().clientId());
+    }
+
+    void forEachHolder(BiConsumer<String, Holder> action) {
+        holders.forEach(action);
+    }
+}

@@ -1,0 +1,50 @@
+package io.rotamq.core.presence;
+
+import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.registry.Registry;
+
+/**
+ * The registry's record of a connection whose {@code disconnected} event is still to be published.
+ *
+ * @param base added to the revision that created the record, it gives the connection's number
+ */
+record PresenceRecord(Holder holder, long base, ConnectionEvent event) {
+
+    /** Followed by the client identifier. */
+    static final String PREFIX = "p\0";
+
+    /** The key of the base of new records. A registry that has lost it gets a higher one. */
+    static final String BASE_KEY = "p";
+
+    /**
+     * Who will publish the events.
+     *
+     * @param serial tells apart the records that one process writes
+     */
+    record Holder(String node, long incarnation, long serial) {}
+
+    static PresenceRecord parse(Registry.Entry entry) {
+        RecordFields fields = RecordFields.parse(entry.value());
+        return new PresenceRecord(
+                new Holder(
+                        fields.text("holder", ""),
+                        fields.number("incarnation", 0),
+                        fields.number("serial", 0)),
+                fields.number("base", 0),
+                ConnectionEvent.read(entry.key().substring(PREFIX.length()), fields));
+    }
+
+    String key() {
+        return PREFIX + event.clientId();
+    }
+
+    String encode() {
+        return event.writeTo(
+                        new RecordFields()
+                                .with("holder", holder.node())
+                                .with("incarnation", holder.incarnation())
+                                .with("serial", holder.serial())
+                                .with("base", base))
+                .toString();
+    }
+}

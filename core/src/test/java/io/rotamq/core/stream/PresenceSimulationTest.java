@@ -1,0 +1,168 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeded reconnects, takeovers and crashes, checked against the stream that stores the events. */
+class PresenceSimulationTest {
+    private static final int SEEDS =
+            Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 300 : 9);
+    private static final Pattern NUMBER = Pattern.compile("\"connection\":(\\d+)");
+
+    @ParameterizedTest(name = "cluster: {0}")
+    @ValueSource(booleans = {false, true})
+    void eventsAlternateEncloseTheClientsMessagesAndEndInTheTruth(boolean cluster) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            try {
+                play(cluster ? cluster(random) : standalone(), random, seed % 3 > 0);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static StreamWorld standalone() {
+        return new StreamWorld() {
+            @Override
+            boolean hasPresence() {
+                return true;
+            }
+        };
+    }
+
+    private static StreamWorld cluster(Random random) {
+        return new StreamCluster(random) {
+            @Override
+            boolean hasPresence() {
+                return true;
+            }
+        };
+    }
+
+    private static void play(StreamWorld world, Random random, boolean crashes) {
+        world.declare(
+                new StreamDefinition(
+                        0,
+                        StreamWorld.STREAM,
+                        List.of(
+                                StreamWorld.filter("$SYS/brokers/+/clients/#"),
+                                StreamWorld.filter("orders/#")),
+                        1,
+                        RoutingKey.BY_CLIENT_ID,
+                        Retention.FOREVER,
+                        false,
+                        List.of()));
+        List<StreamClient> devices = new ArrayList<>();
+        for (int step = 0; step < 300; step++) {
+            act(world, random, devices, crashes);
+            if (random.nextBoolean()) {
+                world.pass(random.nextInt(150));
+            }
+        }
+        world.pass(30_000);
+
+        Set<String> truth =
+                devices.stream()
+                        .filter(each -> each.connected && !each.closed)
+                        .map(each -> each.id)
+                        .collect(Collectors.toSet());
+        assertThat(online(world.read(StreamWorld.STREAM, 0), crashes)).isEqualTo(truth);
+    }
+
+    private static void act(
+            StreamWorld world, Random random, List<StreamClient> devices, boolean crashes) {
+        int lot = random.nextInt(100);
+        List<StreamClient> open = devices.stream().filter(each -> !each.closed).toList();
+        if (lot < 35 || open.isEmpty()) {
+            String id = "d" + random.nextInt(6);
+            long expiry = random.nextBoolean() ? 0 : 3_600;
+            devices.add(
+                    world instanceof StreamCluster nodes
+                            ? nodes.open(id, 1, expiry)
+                            : world.connect(id, 1, expiry));
+            return;
+        }
+        StreamClient device = open.get(random.nextInt(open.size()));
+        if (lot < 50) {
+            device.cut();
+        } else if (lot < 98 && device.connected) {
+            device.publish("orders/" + device.id, "message", 1, -1);
+        } else if (lot >= 98 && crashes && world instanceof StreamCluster nodes) {
+            String name = StreamCluster.NAMES.get(random.nextInt(3));
+            nodes.kill(name);
+            nodes.pass(random.nextInt(15_000));
+            nodes.start(name);
+            nodes.await(() -> nodes.instances.get(name).ready);
+        } else if (lot >= 98 && crashes) {
+            world.crash();
+        }
+    }
+
+    /** Checks the order of the events, and returns who is online after them. */
+    private static Set<String> online(List<StreamRecord> records, boolean repeats) {
+        Map<String, Long> latest = new HashMap<>();
+        Set<String> seen = new HashSet<>();
+        Set<String> online = new TreeSet<>();
+        for (StreamRecord record : records) {
+            String client = record.key();
+            Matcher number = NUMBER.matcher(StreamWorld.payload(record));
+            if (!number.find()) {
+                assertThat(online).as(() -> history(records, record)).contains(client);
+                continue;
+            }
+            long connection = Long.parseLong(number.group(1));
+            boolean connected = record.topic().toString().endsWith("/connected");
+            if (!seen.add(client + connection + connected)) {
+                assertThat(repeats).as("a repeat without a crash: %s", record.topic()).isTrue();
+            } else if (connected) {
+                assertThat(online.add(client)).as("offline before %s", record.topic()).isTrue();
+                assertThat(connection).isGreaterThan(latest.getOrDefault(client, 0L));
+                latest.put(client, connection);
+            } else {
+                assertThat(online.remove(client)).as("online before %s", record.topic()).isTrue();
+                assertThat(connection).isEqualTo(latest.get(client));
+            }
+        }
+        assertThat(seen).hasSizeGreaterThan(20);
+        return online;
+    }
+
+    private static String history(List<StreamRecord> records, StreamRecord failed) {
+        return "at offset "
+                + failed.offset()
+                + " of "
+                + records.stream()
+                        .filter(
+                                each ->
+                                        each.key().equals(failed.key())
+                                                && each.offset() < failed.offset() + 30)
+                        .map(
+                                each ->
+                                        "\n"
+                                                + each.offset()
+                                                + " "
+                                                + each.topic()
+                                                + " "
+                                                + StreamWorld.payload(each)
+                                                        .replaceFirst(".*\"ts\"", ""))
+                        .toList();
+    }
+}
