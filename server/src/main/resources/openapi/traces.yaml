@@ -109,7 +109,8 @@ components:
         subscriptions: {type: array, description: The first twenty., items: {$ref: "#/components/schemas/MatchedSubscription"}}
         identifiers: {type: array, items: {type: integer}}
         qos: {type: integer}
-        packet: {type: string, enum: [PUBACK, PUBREC, PUBCOMP]}
+        packet: {type: string, enum: [PUBACK, PUBREC, PUBCOMP, PUBLISH], description: PUBLISH for an explicit settlement.}
+        age: {type: integer, description: Milliseconds from the delivery to its settlement.}
         packet-id: {type: integer}
         dup: {type: boolean}
         publisher-dup: {type: boolean, description: The publisher had sent the message with DUP.}

@@ -33,6 +33,8 @@ public final class GroupExplainer {
     private static final Decision ELSEWHERE =
             new Decision(Outcome.WAITS, null, "owner_unavailable");
 
+    private static final Decision PAUSED = new Decision(Outcome.WAITS, null, "paused");
+
     private final Message message;
     private final @Nullable String client;
 
@@ -57,8 +59,13 @@ public final class GroupExplainer {
         List<MemberStatus> members =
                 members(group).stream().map(each -> status(each, keys)).toList();
         boolean local = group.keyOwnerNode() == null;
-        Decision decision =
-                local ? decide(DryRun.of(group, message), keys != null, members) : ELSEWHERE;
+        Decision decision = ELSEWHERE;
+        if (local) {
+            decision =
+                    group.settings().delivery().paused()
+                            ? PAUSED
+                            : decide(DryRun.of(group, message), keys != null, members);
+        }
         return new GroupExplanation(
                 group.toString(),
                 TraceEvent.label(choice.strategy()),
@@ -122,7 +129,7 @@ public final class GroupExplainer {
         boolean keyed = subscription.type() == SubscriptionType.KEY_SHARED;
         DispatchPreview.Entry next = preview.next();
         if (subscription.paused()) {
-            return new Decision(Outcome.WAITS, null, "paused");
+            return PAUSED;
         }
         if (next == null) {
             boolean skipped =

@@ -225,7 +225,7 @@ final class ExplanationView {
             case "no_member" -> "no member can take it now";
             case "key_in_flight" -> "an earlier message of its key is unacknowledged";
             case "backlog" -> "earlier messages come first";
-            case "paused" -> "the subscription is paused";
+            case "paused" -> "the group is paused";
             case "owner_unavailable" -> "the node that owns its key is unavailable";
             default -> reason;
         };

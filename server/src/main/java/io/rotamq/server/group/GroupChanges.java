@@ -65,6 +65,30 @@ record GroupChanges(GroupDirectory groups) {
         return warnings;
     }
 
+    /** A rule that holds nothing but the pause goes with it, since rules are limited. */
+    void pause(GroupName name, boolean paused) throws ApiException {
+        Glob share = new Glob(name.share());
+        Glob filter = new Glob(name.filter());
+        boolean onlyPause =
+                groups.sharing()
+                        .rules()
+                        .runtime(share, filter)
+                        .filter(
+                                rule ->
+                                        rule.texts()
+                                                .keySet()
+                                                .equals(Set.of("share", "filter", PAUSED)))
+                        .isPresent();
+        if (!paused && onlyPause && !name.toString().contains("*")) {
+            resetRule(share, filter);
+        }
+        if (paused
+                || groups.durable().containsKey(name)
+                || groups.settings(name).delivery().paused()) {
+            set(name, Map.of(PAUSED, Boolean.toString(paused)));
+        }
+    }
+
     /** Sets a rule, and gives its options to the durable groups that it matches now. */
     Outcome setRule(Map<String, String> texts, boolean merged) throws ApiException {
         Map<String, String> options = normalized(texts);

@@ -140,9 +140,8 @@ public final class GroupMetrics implements MetricsSource {
                 "longest_running_job",
                 "Longest time that a member has had a job",
                 (double) load.longestRunning());
-        if (load.jobTime() >= 0) {
-            series.seconds("job_time", "Recent mean time of a job", load.jobTime());
-        }
+        series.seconds(
+                "job_time", "Recent mean time of a job; NaN until one has ended", load.jobTime());
     }
 
     private static void members(Series series, List<MemberSnapshot> members) {
@@ -188,7 +187,7 @@ public final class GroupMetrics implements MetricsSource {
             sink.gauge(
                     PREFIX + name + "_seconds",
                     help,
-                    GroupFigures.seconds(millis),
+                    millis < 0 ? Double.NaN : GroupFigures.seconds(millis),
                     "share",
                     share,
                     "filter",

@@ -52,7 +52,9 @@ final class GroupProblems {
             add(
                     "no_workers",
                     "No worker is connected, and " + waiting,
-                    "Start a worker that subscribes to " + group.name());
+                    "Start a worker that subscribes to "
+                            + group.name()
+                            + "; if one runs, see rotamq clients refusals");
         }
         if (load.isStuck(load.longestRunning())) {
             add(

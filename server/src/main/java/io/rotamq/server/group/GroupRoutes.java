@@ -136,7 +136,8 @@ public final class GroupRoutes implements ApiModule {
     private ObjectNode pause(GroupName name, ApiRequest request, boolean paused)
             throws ApiException, IOException {
         request.fields();
-        return set(name, request, Map.of("paused", Boolean.toString(paused)));
+        changes.pause(name, paused);
+        return show(name, request);
     }
 
     private ObjectNode seek(GroupName name, ApiRequest request)

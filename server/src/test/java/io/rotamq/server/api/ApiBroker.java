@@ -20,6 +20,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +41,12 @@ final class ApiBroker implements AutoCloseable {
     private @Nullable ResponseSchemas schemas;
 
     ApiBroker(String... settings) {
+        this((Path) null, settings);
+    }
+
+    ApiBroker(@Nullable Path file, String... settings) {
         try {
-            broker = Broker.start(configuration(settings));
+            broker = Broker.start(configuration(file, settings));
         } catch (StartException | ConfigurationException e) {
             throw new IllegalStateException(e);
         }
@@ -52,6 +57,11 @@ final class ApiBroker implements AutoCloseable {
     }
 
     static Configuration configuration(String... settings) throws ConfigurationException {
+        return configuration((Path) null, settings);
+    }
+
+    private static Configuration configuration(@Nullable Path file, String... settings)
+            throws ConfigurationException {
         Stream<String> defaults =
                 Stream.of(
                         "node.shards=2",
@@ -62,7 +72,7 @@ final class ApiBroker implements AutoCloseable {
                         "websocket.enabled=false",
                         "admin.port=0");
         return ConfigurationReader.read(
-                        null,
+                        file,
                         Map.of(),
                         Stream.concat(defaults, Stream.of(settings)).map(Assignment::set).toList())
                 .configuration();

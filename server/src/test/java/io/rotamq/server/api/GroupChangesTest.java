@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -92,6 +93,49 @@ class GroupChangesTest {
     }
 
     @Test
+    void keepsWhatTheFileSaysAndSaysWhatItCannotChange(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory.resolve("rotamq.yaml"),
+                        """
+                        sharing:
+                          rules: [{share: mailer, max-attempts: 3, ack-timeout: 1m, dead-letter-topic: dead/mail}]
+                        streams:
+                          - {name: s, topics: [s/#], subscriptions: [{share: fixed, filter: s/#}]}
+                        """);
+        try (ApiBroker declared =
+                new ApiBroker(
+                        file, "storage.enabled=true", "node.data=" + directory.resolve("data"))) {
+            declared.worker("w", "$share/mailer/mail");
+
+            assertThat(
+                            declared.call(
+                                            "PATCH",
+                                            "/group?share=mailer",
+                                            "{'strategy':'least_inflight'}")
+                                    .path("settings")
+                                    .toString())
+                    .contains(
+                            "least_inflight",
+                            "\"max-attempts\":3",
+                            "\"ack-timeout\":\"1m\"",
+                            "dead/mail");
+            assertThat(
+                            declared.send(
+                                            "PATCH",
+                                            "/api/v1/group?share=fixed",
+                                            "{'type':'failover'}")
+                                    .body())
+                    .contains("409", "configuration file");
+            assertThat(
+                            declared.call("POST", "/group/pause?share=fixed", "")
+                                    .path("read-only")
+                                    .asString())
+                    .contains("configuration file");
+        }
+    }
+
+    @Test
     void namesTheDurableGroupsThatAChangeLeavesOut() {
         TestGroup group = new TestGroup(api, "durable", "shared");
 
@@ -116,6 +160,8 @@ class GroupChangesTest {
         group.await("/waiting/messages", 3);
         assertThat(group.problems()).containsExactly("paused");
         assertThat(group.metric("paused")).isEqualTo("1.0");
+        assertThat(group.output("explain -t NAME/1"))
+                .contains("it would wait: the group is paused");
         assertThat(group.output("groups seek NAME NAME/# latest")).contains("Moved to latest");
         api.call(
                 "POST",
@@ -124,6 +170,7 @@ class GroupChangesTest {
         assertThat(group.output("groups resume NAME")).doesNotContain("paused");
 
         assertThat(worker.delivery().text()).isEqualTo("after");
+        assertThat(group.output("groups rules")).doesNotContain(group.name + "/#");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +91,7 @@ final class GroupActions {
 
         @Override
         void execute(AdminClient broker) throws AdminClient.Failed {
-            if (rest.isEmpty()) {
-                throw new AdminClient.Failed(
-                        "give a POSITION: " + Position.ALLOWED, ExitStatus.USAGE);
-            }
+
             body.put("to", rest.getLast());
             body.put("partition", partition);
             Map<String, String> group =

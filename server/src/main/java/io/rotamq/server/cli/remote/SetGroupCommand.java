@@ -31,12 +31,15 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
     @Mixin private Patterns patterns = new Patterns();
 
     @Option(
-            names = {"--strategy", "--type"},
+            names = "--strategy",
             paramLabel = "S",
             description =
                     "How a member is picked; for a durable group shared, key_shared, failover or"
                             + " exclusive.")
     private @Nullable String strategy;
+
+    @Option(names = "--type", paramLabel = "S", description = "Another name for --strategy.")
+    private @Nullable String type;
 
     @Option(
             names = "--initial-pick",
@@ -194,6 +197,7 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
     private Map<String, String> stated() {
         Map<String, String> texts = new TreeMap<>();
         put(texts, "strategy", strategy);
+        put(texts, "type", type);
         put(texts, "initial-pick", initialPick);
         put(texts, "key", key);
         put(texts, "enabled", enabled);
