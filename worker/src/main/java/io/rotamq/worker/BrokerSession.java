@@ -1,6 +1,7 @@
 package io.rotamq.worker;
 
 import io.rotamq.worker.client.MqttConnection;
+import io.rotamq.worker.event.Printable;
 import io.rotamq.worker.ledger.LedgerEntry;
 import io.rotamq.worker.ledger.Subscription;
 import io.rotamq.worker.ledger.SubscriptionLedger;
@@ -8,7 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +21,26 @@ import org.jspecify.annotations.Nullable;
 final class BrokerSession {
     private static final System.Logger LOG = System.getLogger(Worker.class.getName());
 
+    /**
+     * "Implementation specific error", as a plain group answers a request for explicit settlement.
+     */
+    private static final int REFUSED = 0x83;
+
     final SubscriptionLedger ledger = new SubscriptionLedger();
 
     private final SessionSettings settings;
-    private final Semaphore window;
+    private final Window window;
     private final Supplier<Receiver> receivers;
     private volatile Receiver receiver;
     private volatile @Nullable MqttConnection connection;
     private volatile boolean unreachable;
 
+    /** The subscriptions that settle explicitly, which only durable groups do. */
+    private volatile List<Subscription> durable = List.of();
+
     BrokerSession(SessionSettings settings, Dispatcher<?> dispatcher, Consumer<Throwable> fatal) {
         this.settings = settings;
-        window = new Semaphore(settings.options().receiveMaximum());
+        window = new Window(settings.options().receiveMaximum(), settings.subscriptions().size());
         receivers = () -> new Receiver(settings, ledger, dispatcher, window, fatal);
         receiver = receivers.get();
     }
@@ -76,12 +85,46 @@ final class BrokerSession {
             }
             pending.add(ledger.subscribing(subscription));
         }
+        boolean offersSettlement = receiver.jobs.connected(opened);
         receiver.start();
+        List<Subscription> explicit = new ArrayList<>();
+        List<Subscription> plain = new ArrayList<>();
         for (LedgerEntry entry : pending) {
-            int code = opened.subscribe(entry.subscription());
-            ledger.subscribed(entry, code);
-            checkGranted(entry.subscription().filter(), code);
+            (subscribe(opened, entry, offersSettlement) ? explicit : plain)
+                    .add(entry.subscription());
         }
+        durable = List.copyOf(explicit);
+        receiver.jobs.subscribed(plain);
+    }
+
+    /** Asks for explicit settlement first, and returns whether it was granted. */
+    private boolean subscribe(MqttConnection opened, LedgerEntry entry, boolean offersSettlement)
+            throws IOException {
+        Subscription subscription = entry.subscription();
+        String filter = subscription.filter();
+        var properties =
+                settings.groupOptions().getOrDefault(filter, GroupOptions.DEFAULT).userProperties();
+        int code = REFUSED;
+        if (offersSettlement && subscription.isShared()) {
+            List<Map.Entry<String, String>> request = new ArrayList<>(properties);
+            request.add(ExplicitJobs.REQUEST);
+            code = opened.subscribe(subscription, request);
+        }
+        boolean explicit = code != REFUSED;
+        if (!explicit && settings.needsDurableGroups()) {
+            throw new IOException(
+                    "a gate by stream position needs a durable group of RotaMQ, and "
+                            + filter
+                            + (offersSettlement
+                                    ? " is none, or refuses the group options"
+                                    : " is on a broker that gives no stream ids"));
+        }
+        if (!explicit) {
+            code = opened.subscribe(subscription, properties);
+        }
+        ledger.subscribed(entry, code);
+        checkGranted(filter, code);
+        return explicit;
     }
 
     private static void checkGranted(String filter, int code) throws IOException {
@@ -93,8 +136,41 @@ final class BrokerSession {
                     "the broker refuses "
                             + filter
                             + " with reason code 0x"
-                            + Integer.toHexString(code));
+                            + Integer.toHexString(code)
+                            + likelyCause(code));
         }
+    }
+
+    private static String likelyCause(int code) {
+        return switch (code) {
+            case REFUSED -> ": check the subscription type, the start and the key filters";
+            case 0x87 -> ": not authorized";
+            case 0x97 -> ": the group is exclusive or full";
+            default -> "";
+        };
+    }
+
+    /**
+     * Tells durable groups that the coming disconnect is orderly, so that they count no attempt. A
+     * plain group must keep this member, or it would stop queueing for it.
+     */
+    void leaveDurableGroups() {
+        MqttConnection current = connection;
+        if (current == null) {
+            return;
+        }
+        try {
+            for (Subscription subscription : durable) {
+                current.unsubscribe(subscription.filter());
+                ledger.unsubscribed(subscription.filter());
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not unsubscribe: " + Printable.of(e));
+        }
+    }
+
+    boolean settlesExplicitly() {
+        return !durable.isEmpty();
     }
 
     void unsubscribe() throws IOException {
@@ -118,15 +194,15 @@ final class BrokerSession {
 
     /** Whether the worker's own full window, and not the broker, keeps messages from arriving. */
     boolean isBlockedByWindow() {
-        return !unreachable && window.availablePermits() == 0;
+        return !unreachable && window.isFull();
     }
 
     int unacknowledged() {
-        return settings.options().receiveMaximum() - window.availablePermits();
+        return window.used();
     }
 
     void stopReceiving() {
-        receiver.onDisconnect("closed");
+        receiver.stop("closed");
     }
 
     void disconnect() {
@@ -136,5 +212,6 @@ final class BrokerSession {
         if (current != null) {
             current.close();
         }
+        receiver.jobs.disconnected();
     }
 }

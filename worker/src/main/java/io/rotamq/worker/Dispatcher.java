@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * Takes records through preparation, commit and retry. A record that must wait leaves its queue and
- * returns later: the gate keeps the order, and its predecessor may be behind it. Thread-safe.
+ * returns later: the gate keeps the order, and its predecessor may be behind it. Only for a gate
+ * that relies on the order of arrival does a failed record keep its place. Thread-safe.
  */
 final class Dispatcher<T extends Transaction> {
     private static final System.Logger LOG = System.getLogger(Worker.class.getName());
@@ -27,12 +28,15 @@ final class Dispatcher<T extends Transaction> {
     /** Released records beyond this stay in the store until a sweep. */
     private static final int MAX_RELEASED = 4096;
 
+    final Counters counters = new Counters();
+
     private final Gate<T> gate;
     private final DispatchSettings settings;
     private final Scheduler scheduler;
     private final Consumer<Throwable> fatal;
     private final DeviceQueues<T> queues;
     private final Set<String> released = ConcurrentHashMap.newKeySet();
+    private final Set<RunningCommit<T>> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean storeFailing = new AtomicBoolean();
     private volatile boolean stopping;
 
@@ -48,21 +52,22 @@ final class Dispatcher<T extends Transaction> {
         queues =
                 new DeviceQueues<>(
                         settings.commitThreads(),
-                        gate.supportsBatches() ? settings.batchSize() : 1);
+                        gate.supportsBatches() ? settings.batchSize() : 1,
+                        gate.needsArrivalOrder());
     }
 
-    /** Accepts a record from the broker; {@code onStored} runs once it may be acknowledged. */
-    void submit(Event event, Runnable onStored) {
-        enqueue(new PendingRecord<>(event, false, onStored));
+    /** Accepts a record from the broker. */
+    void submit(Event event, Delivery delivery) {
+        enqueue(new PendingRecord<>(event, false, delivery));
     }
 
-    void undecodable(Message message, Exception cause, Runnable onStored) {
+    void undecodable(Message message, Exception cause, Delivery delivery) {
         String reason = "cannot decode " + message + ": " + Printable.of(cause);
         if (settings.onUndecodable() == FailurePolicy.STOP_WORKER) {
             fatal.accept(new WorkerException(reason, cause));
-        } else {
+        } else if (!handBack(delivery, settings.onUndecodable(), reason)) {
             LOG.log(Level.WARNING, "Dead letter: " + reason);
-            store(() -> gate.deadLetter(message, reason), onStored, 1);
+            store(() -> gate.deadLetter(message, reason), delivery::done, 1);
         }
     }
 
@@ -74,13 +79,23 @@ final class Dispatcher<T extends Transaction> {
         }
     }
 
+    /** Looks for slow effects, every {@link RunningCommit#TICK_MILLIS}. */
+    void watch() {
+        for (RunningCommit<T> commit : running) {
+            if (commit.tick()) {
+                counters.of(WorkerCounter.SLOW_EFFECTS).increment();
+                startCommit();
+            }
+        }
+    }
+
     /** Lets queued records finish, but retries none and takes no more from the gap buffer. */
     void stop() {
         stopping = true;
     }
 
     boolean isIdle() {
-        return queues.isEmpty();
+        return queues.isIdle();
     }
 
     private void release(List<Event> events) {
@@ -94,6 +109,10 @@ final class Dispatcher<T extends Transaction> {
 
     private void enqueue(PendingRecord<T> record) {
         queues.add(record);
+        startPreparation(record);
+    }
+
+    private void startPreparation(PendingRecord<T> record) {
         if (gate.hasPreparation()) {
             scheduler.prepare(() -> prepare(record));
         } else {
@@ -113,26 +132,43 @@ final class Dispatcher<T extends Transaction> {
     }
 
     private void commitNext() {
-        DeviceQueues.Batch<T> batch = queues.take();
+        RunningCommit<T> commit = new RunningCommit<>(queues, queues.take());
         try {
             startCommit();
-            if (!batch.records().isEmpty()) {
-                commit(batch.records());
+            commit.records.removeIf(Dispatcher::dropIfRevoked);
+            if (!commit.records.isEmpty()) {
+                committed(commit.records, run(commit));
             }
-        } catch (StoreException e) {
-            storeFailed(e);
-            batch.records().forEach(this::retryIsolated);
-        } catch (HandlerException e) {
-            handlerFailed(batch.records(), e);
+        } catch (StoreException | HandlerException e) {
+            failed(commit, e);
         } finally {
-            queues.finish(batch);
+            commit.finish();
             startCommit();
         }
     }
 
-    private void commit(List<PendingRecord<T>> records) {
-        CommitResult result =
-                gate.commit(records.stream().map(r -> Objects.requireNonNull(r.prepared)).toList());
+    private static boolean dropIfRevoked(PendingRecord<?> record) {
+        boolean revoked = record.delivery.isRevoked();
+        if (revoked) {
+            record.delivery.done();
+        }
+        return revoked;
+    }
+
+    private CommitResult run(RunningCommit<T> commit) {
+        var batch = commit.records.stream().map(r -> Objects.requireNonNull(r.prepared)).toList();
+        long start = System.nanoTime();
+        running.add(commit);
+        try {
+            return gate.commit(batch, commit.progress);
+        } finally {
+            running.remove(commit);
+            counters.of(WorkerCounter.TRANSACTIONS).increment();
+            counters.of(WorkerCounter.TRANSACTION_NANOS).add(System.nanoTime() - start);
+        }
+    }
+
+    private void committed(List<PendingRecord<T>> records, CommitResult result) {
         if (storeFailing.compareAndSet(true, false)) {
             LOG.log(Level.INFO, "The checkpoint store is available again");
         }
@@ -140,26 +176,79 @@ final class Dispatcher<T extends Transaction> {
             if (result.outcomes().get(i) == Outcome.DEFERRED) {
                 retry(records.get(i));
             } else {
-                records.get(i).onFinished.run();
+                records.get(i).delivery.done();
             }
         }
         release(result.released());
     }
 
-    private void handlerFailed(List<PendingRecord<T>> records, HandlerException failure) {
-        PendingRecord<T> record = records.get(0);
-        String reason = String.valueOf(failure.getMessage());
+    private void failed(RunningCommit<T> commit, RuntimeException failure) {
+        if (commit.requeueIfAborted()) {
+            return;
+        }
+        if (gate.needsArrivalOrder()) {
+            commit.records.forEach(queues::hold);
+        }
+        if (failure instanceof StoreException outage && !commit.progress.hasLeaseExpired()) {
+            storeFailed(outage);
+            commit.records.forEach(this::retryIsolated);
+        } else {
+            handlerFailed(commit.records, failure);
+        }
+    }
+
+    private void handlerFailed(List<PendingRecord<T>> records, RuntimeException failure) {
         if (stopping) {
             return; // Possibly caused by the shutdown; the records stay unacknowledged.
         }
-        if (records.size() > 1 || ++record.handlerFailures < settings.attempts()) {
-            LOG.log(Level.WARNING, "Retrying: " + reason);
+        String reason = String.valueOf(failure.getMessage());
+        if (records.size() > 1) {
+            LOG.log(Level.WARNING, "Retrying one by one: " + reason);
             records.forEach(this::retryIsolated);
+            return;
+        }
+        PendingRecord<T> record = records.get(0);
+        counters.of(WorkerCounter.HANDLER_FAILURES).increment();
+        if (++record.handlerFailures < settings.attempts()) {
+            LOG.log(
+                    Level.WARNING,
+                    "Retrying after attempt "
+                            + record.handlerFailures
+                            + " of "
+                            + settings.attempts()
+                            + ": "
+                            + reason);
+            retryIsolated(record);
         } else if (settings.onHandlerFailure() == FailurePolicy.STOP_WORKER) {
             fatal.accept(failure);
+        } else if (handBack(record.delivery, settings.onHandlerFailure(), reason)) {
+            unblock(record);
         } else {
-            store(() -> gate.quarantine(record.event, reason), record.onFinished, 1);
+            quarantine(record, reason);
         }
+    }
+
+    private void quarantine(PendingRecord<T> record, String reason) {
+        LOG.log(Level.WARNING, "Quarantining: " + reason);
+        Runnable onStored =
+                () -> {
+                    record.delivery.done();
+                    unblock(record);
+                };
+        store(() -> gate.quarantine(record.event, reason), onStored, 1);
+    }
+
+    private static boolean handBack(Delivery delivery, FailurePolicy policy, String reason) {
+        boolean taken = delivery.handBack(policy, reason);
+        if (taken) {
+            LOG.log(Level.WARNING, "Left to the broker (" + policy + "): " + reason);
+        }
+        return taken;
+    }
+
+    private void unblock(PendingRecord<T> record) {
+        queues.removeIfHeld(record);
+        startCommit();
     }
 
     private void store(Runnable write, Runnable onStored, int attempt) {
@@ -181,7 +270,9 @@ final class Dispatcher<T extends Transaction> {
     }
 
     private void retry(PendingRecord<T> record) {
-        afterBackoff(++record.retries, () -> enqueue(record));
+        afterBackoff(
+                ++record.retries,
+                record.held ? () -> startPreparation(record) : () -> enqueue(record));
     }
 
     private void afterBackoff(int failures, Runnable task) {
@@ -195,6 +286,7 @@ final class Dispatcher<T extends Transaction> {
     }
 
     private void storeFailed(StoreException failure) {
+        counters.of(WorkerCounter.STORE_FAILURES).increment();
         if (storeFailing.compareAndSet(false, true)) {
             LOG.log(
                     Level.WARNING,

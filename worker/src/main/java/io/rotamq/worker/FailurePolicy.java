@@ -8,5 +8,15 @@ public enum FailurePolicy {
      * Stores the message as failed, then releases it at the broker. An undecodable message becomes
      * a dead letter; a failing record is parked and stops its device.
      */
-    QUARANTINE
+    QUARANTINE,
+    /**
+     * Returns the job to its durable group, whose back-off, {@code max-attempts} and dead-letter
+     * topic apply. Without explicit settlement, and for a parked record, as {@link #QUARANTINE}.
+     */
+    REDELIVER,
+    /**
+     * Makes the durable group give the job up at once, to its dead-letter topic. Without explicit
+     * settlement, and for a parked record, as {@link #QUARANTINE}.
+     */
+    DEAD_LETTER
 }

@@ -11,7 +11,7 @@ final class PendingRecord<T> {
     /** Whether it comes from the gap buffer instead of the broker. */
     final boolean released;
 
-    final Runnable onFinished;
+    final Delivery delivery;
     @Nullable Prepared<T> prepared;
     long arrival;
     int retries;
@@ -20,9 +20,12 @@ final class PendingRecord<T> {
     /** Set after a failed transaction, so that the next failure has only one suspect. */
     boolean isolated;
 
-    PendingRecord(Event event, boolean released, Runnable onFinished) {
+    /** It has failed, and keeps its place so that later records of its device wait. */
+    boolean held;
+
+    PendingRecord(Event event, boolean released, Delivery delivery) {
         this.event = event;
         this.released = released;
-        this.onFinished = onFinished;
+        this.delivery = delivery;
     }
 }

@@ -7,6 +7,7 @@ import io.rotamq.worker.event.Event;
 import io.rotamq.worker.ledger.Explanation;
 import io.rotamq.worker.ledger.Subscription;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,5 +16,7 @@ record SessionSettings(
         Connector connector,
         SessionOptions options,
         List<Subscription> subscriptions,
+        Map<String, GroupOptions> groupOptions,
+        boolean needsDurableGroups,
         Decoder decoder,
         @Nullable BiConsumer<Event, Explanation> onDelivery) {}

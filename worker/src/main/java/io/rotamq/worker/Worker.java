@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Worker.class.getName());
     private static final long SWEEP_MILLIS = 500;
+    private static final long EXTEND_MILLIS = 50;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
@@ -55,10 +56,13 @@ public final class Worker implements AutoCloseable {
     }
 
     void start() {
+        // A resumed session delivers while the worker is still subscribing.
+        threads.repeat(EXTEND_MILLIS, () -> session.receiver().jobs.extendDue());
+        threads.repeat(RunningCommit.TICK_MILLIS, dispatcher::watch);
         try {
             session.connectFirst();
         } catch (IOException | RuntimeException e) {
-            shutDown();
+            shutDown(false);
             throw new WorkerException("the worker cannot start: " + e.getMessage(), e);
         }
         gate.restartGapTimers();
@@ -93,7 +97,9 @@ public final class Worker implements AutoCloseable {
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
             fail(e);
         } finally {
-            shutDown();
+            // After a failure the broker must count an attempt, or it would never give a bad job
+            // up.
+            shutDown(failure.get() == null && leaveTimeout == null && session.isConnected());
         }
     }
 
@@ -119,6 +125,7 @@ public final class Worker implements AutoCloseable {
             try {
                 session.connect();
                 restartGapTimers();
+                dispatcher.counters.of(WorkerCounter.RECONNECTS).increment();
                 LOG.log(Level.INFO, "Reconnected to the broker");
                 return;
             } catch (IOException e) {
@@ -144,10 +151,13 @@ public final class Worker implements AutoCloseable {
         throw new IOException("the session was not drained; restart this client id to finish it");
     }
 
-    private void shutDown() {
+    private void shutDown(boolean orderly) {
         try {
             session.stopReceiving();
             dispatcher.stop();
+            if (orderly) {
+                session.leaveDurableGroups();
+            }
             waitFor(dispatcher::isIdle, CLOSE_TIMEOUT);
             session.disconnect();
         } finally {
@@ -193,11 +203,27 @@ public final class Worker implements AutoCloseable {
         }
     }
 
+    /** Whether the worker has a connection to the broker. */
     public boolean isConnected() {
         return session.isConnected();
     }
 
-    /** The messages received but not yet acknowledged. */
+    /** Whether a durable group has granted explicit settlement, on the latest connection. */
+    public boolean settlesExplicitly() {
+        return session.settlesExplicitly();
+    }
+
+    /** The gate that this worker feeds. */
+    public Gate<?> gate() {
+        return gate;
+    }
+
+    /** The counter's value since the start. */
+    public long count(WorkerCounter counter) {
+        return dispatcher.counters.of(counter).sum();
+    }
+
+    /** The messages received but not yet acknowledged or settled. */
     public int unacknowledged() {
         return session.unacknowledged();
     }
@@ -222,7 +248,10 @@ public final class Worker implements AutoCloseable {
         await();
     }
 
-    /** Gives queued records up to 10 seconds, then disconnects. The session stays for a restart. */
+    /**
+     * Unsubscribes from durable groups, gives queued records up to 10 seconds, then disconnects.
+     * The session and its other subscriptions stay for a restart.
+     */
     @Override
     public void close() {
         requestStop();

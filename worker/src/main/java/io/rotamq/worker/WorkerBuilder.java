@@ -9,7 +9,9 @@ import io.rotamq.worker.ledger.Explanation;
 import io.rotamq.worker.ledger.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,8 @@ public final class WorkerBuilder {
     private final Connector connector;
     private final String clientId;
     private final List<Subscription> subscriptions = new ArrayList<>();
-    private Decoder decoder = Decoder.userProperties();
+    private final Map<String, GroupOptions> groupOptions = new HashMap<>();
+    private @Nullable Decoder decoder;
     private @Nullable BiConsumer<Event, Explanation> onDelivery;
     private int receiveMaximum = 512;
     private Duration sessionExpiry = Duration.ofDays(1);
@@ -54,7 +57,28 @@ public final class WorkerBuilder {
         return this;
     }
 
-    /** Default: {@link Decoder#userProperties}. */
+    /** Joins the share group {@code $share/NAME/FILTER} with key filters or a type. */
+    public WorkerBuilder subscribe(String filter, GroupOptions options) {
+        return subscribe(Subscription.of(filter), options);
+    }
+
+    /**
+     * Like {@link #subscribe(String, GroupOptions)}, with an identifier or subscription options.
+     */
+    public WorkerBuilder subscribe(Subscription subscription, GroupOptions options) {
+        if (!subscription.isShared()) {
+            throw new IllegalArgumentException(
+                    "group options need a filter $share/NAME/FILTER, not " + subscription.filter());
+        }
+        subscribe(subscription);
+        groupOptions.put(subscription.filter(), options);
+        return this;
+    }
+
+    /**
+     * Default: {@link Decoder#streamPosition} for a gate of that kind, else {@link
+     * Decoder#userProperties}.
+     */
     public WorkerBuilder decoder(Decoder decoder) {
         this.decoder = decoder;
         return this;
@@ -125,6 +149,8 @@ public final class WorkerBuilder {
             throw new IllegalStateException("a worker needs a subscription");
         }
         SessionOptions options = new SessionOptions(clientId, receiveMaximum, sessionExpiry);
+        boolean byPosition = gate.usesStreamPositions();
+        Decoder standard = byPosition ? Decoder.streamPosition() : Decoder.userProperties();
         Worker worker =
                 new Worker(
                         gate,
@@ -132,7 +158,9 @@ public final class WorkerBuilder {
                                 connector,
                                 options,
                                 List.copyOf(subscriptions),
-                                decoder,
+                                Map.copyOf(groupOptions),
+                                byPosition,
+                                decoder != null ? decoder : standard,
                                 onDelivery),
                         new DispatchSettings(
                                 commitThreads,

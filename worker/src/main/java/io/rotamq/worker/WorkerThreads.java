@@ -21,10 +21,10 @@ final class WorkerThreads implements Scheduler {
         this.fatal = fatal;
         preparers = pool("prepare", prepareThreads);
         committers = pool("commit", commitThreads);
-        // Two threads, so that a slow sweep does not delay retries.
+        // A sweep and an abort can block; neither may delay retries or extensions.
         timers =
                 new ScheduledThreadPoolExecutor(
-                        2, named("timer"), new ThreadPoolExecutor.DiscardPolicy());
+                        3, named("timer"), new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private static ExecutorService pool(String role, int size) {

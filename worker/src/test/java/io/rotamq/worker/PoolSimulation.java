@@ -141,7 +141,7 @@ final class PoolSimulation {
             } else if (choice < 20 && inFlight.size() < window && !backlog.isEmpty()) {
                 Event event = backlog.remove(random.nextInt(Math.min(backlog.size(), 8)));
                 inFlight.add(event);
-                dispatcher.submit(event, acks.add(() -> acknowledged(event)));
+                dispatcher.submit(event, acks.add(() -> acknowledged(event))::run);
             } else if (!tasks.isEmpty()) {
                 tasks.remove(random.nextInt(tasks.size())).run();
             }

@@ -4,16 +4,22 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import io.reactivex.disposables.CompositeDisposable;
+import io.reactivex.processors.FlowableProcessor;
+import io.reactivex.processors.UnicastProcessor;
 import io.reactivex.schedulers.Schedulers;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.ledger.PacketInfo;
 import io.rotamq.worker.ledger.Subscription;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +32,26 @@ import java.util.concurrent.TimeoutException;
 final class HiveMqConnection implements MqttConnection {
     private static final System.Logger LOG = System.getLogger(HiveMqConnector.class.getName());
 
+    private static final long FLUSH_MILLIS = 2000;
+
     private final CompositeDisposable flow = new CompositeDisposable();
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private final Mqtt5AsyncClient client;
-    private final boolean sessionPresent;
+    private final Mqtt5ConnAck connAck;
+
+    /**
+     * One flow for all: publishing one by one can block the caller once the connection has ended.
+     */
+    private final FlowableProcessor<Mqtt5Publish> outgoing =
+            UnicastProcessor.<Mqtt5Publish>create().toSerialized();
+
+    private final CompletableFuture<Void> flushed = new CompletableFuture<>();
 
     HiveMqConnection(
-            Mqtt5ClientBuilder builder, SessionOptions options, Connector.Listener listener)
+            Mqtt5ClientBuilder builder,
+            SessionOptions options,
+            int keepAliveSeconds,
+            Connector.Listener listener)
             throws IOException {
         client =
                 builder.identifier(options.clientId())
@@ -59,29 +78,41 @@ final class HiveMqConnection implements MqttConnection {
                                                 PacketInfo.HIDDEN,
                                                 () -> acknowledge(publish)),
                                 error -> listener.onDisconnect(error.toString())));
-        var connAck =
+        var reply =
                 client.connectWith()
                         .cleanStart(false)
+                        .keepAlive(keepAliveSeconds)
                         .sessionExpiryInterval(options.sessionExpiry().toSeconds())
                         .restrictions()
                         .receiveMaximum(options.receiveMaximum())
                         .applyRestrictions()
                         .send();
         try {
-            sessionPresent = await(connAck).isSessionPresent();
+            connAck = await(reply);
         } catch (IOException e) {
-            connAck.thenRun(client::disconnect);
+            reply.thenRun(client::disconnect);
             throw e;
         }
+        flow.add(
+                client.toRx()
+                        .publish(outgoing)
+                        .subscribe(
+                                sent -> {},
+                                flushed::completeExceptionally,
+                                () -> flushed.complete(null)));
     }
 
     private static Message message(Mqtt5Publish publish) {
         return new Message(
                 publish.getTopic().toString(),
                 publish.getPayloadAsBytes(),
-                publish.getUserProperties().asList().stream()
-                        .map(p -> Map.entry(p.getName().toString(), p.getValue().toString()))
-                        .toList());
+                entries(publish.getUserProperties()));
+    }
+
+    private static List<Map.Entry<String, String>> entries(Mqtt5UserProperties properties) {
+        return properties.asList().stream()
+                .map(p -> Map.entry(p.getName().toString(), p.getValue().toString()))
+                .toList();
     }
 
     private void acknowledge(Mqtt5Publish publish) {
@@ -96,7 +127,7 @@ final class HiveMqConnection implements MqttConnection {
 
     @Override
     public boolean sessionPresent() {
-        return sessionPresent;
+        return connAck.isSessionPresent();
     }
 
     @Override
@@ -105,7 +136,29 @@ final class HiveMqConnection implements MqttConnection {
     }
 
     @Override
+    public List<Map.Entry<String, String>> connAckProperties() {
+        return entries(connAck.getUserProperties());
+    }
+
+    @Override
+    public void publish(String topic, byte[] payload) {
+        if (!disconnected.isDone()) {
+            outgoing.onNext(Mqtt5Publish.builder().topic(topic).payload(payload).build());
+        }
+    }
+
+    @Override
     public int subscribe(Subscription subscription) throws IOException {
+        return subscribe(subscription, List.of());
+    }
+
+    @Override
+    public int subscribe(Subscription subscription, List<Map.Entry<String, String>> userProperties)
+            throws IOException {
+        List<Mqtt5UserProperty> properties =
+                userProperties.stream()
+                        .map(p -> Mqtt5UserProperty.of(p.getKey(), p.getValue()))
+                        .toList();
         var subAck =
                 client.subscribeWith()
                         .topicFilter(subscription.filter())
@@ -116,6 +169,7 @@ final class HiveMqConnection implements MqttConnection {
                                 Objects.requireNonNull(
                                         Mqtt5RetainHandling.fromCode(
                                                 subscription.retainHandling())))
+                        .userProperties(Mqtt5UserProperties.of(properties))
                         .send();
         try {
             return await(subAck).getReasonCodes().get(0).getCode();
@@ -134,6 +188,12 @@ final class HiveMqConnection implements MqttConnection {
 
     @Override
     public void close() {
+        // The client sends a DISCONNECT ahead of queued publishes.
+        outgoing.onComplete();
+        CompletableFuture.anyOf(flushed, disconnected)
+                .orTimeout(FLUSH_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(unsent -> unsent)
+                .join();
         try {
             await(client.disconnect());
         } catch (IOException e) {

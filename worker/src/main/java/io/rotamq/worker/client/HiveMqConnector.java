@@ -6,6 +6,7 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,13 +15,17 @@ import java.util.function.UnaryOperator;
  */
 public final class HiveMqConnector implements Connector {
     private static final System.Logger LOG = System.getLogger(HiveMqConnector.class.getName());
+    private static final int DEFAULT_KEEP_ALIVE = 60;
+    private static final int MAX_KEEP_ALIVE = 65_535;
     private static final int UNLIMITED = 65_535;
 
     private final UnaryOperator<Mqtt5ClientBuilder> configuration;
+    private final int keepAliveSeconds;
     private volatile boolean brokerOverruns;
 
-    private HiveMqConnector(UnaryOperator<Mqtt5ClientBuilder> configuration) {
+    private HiveMqConnector(UnaryOperator<Mqtt5ClientBuilder> configuration, int keepAliveSeconds) {
         this.configuration = configuration;
+        this.keepAliveSeconds = keepAliveSeconds;
     }
 
     /** Plain TCP without a login. */
@@ -30,7 +35,21 @@ public final class HiveMqConnector implements Connector {
 
     /** Sets the address, TLS, WebSocket and login on the client's builder, for each connection. */
     public static HiveMqConnector of(UnaryOperator<Mqtt5ClientBuilder> configuration) {
-        return new HiveMqConnector(configuration);
+        return new HiveMqConnector(configuration, DEFAULT_KEEP_ALIVE);
+    }
+
+    /** A connector with another Keep Alive, in whole seconds. Default: 60 s; zero turns it off. */
+    public HiveMqConnector withKeepAlive(Duration keepAlive) {
+        if (keepAlive.isNegative()
+                || keepAlive.toNanosPart() != 0
+                || keepAlive.toSeconds() > MAX_KEEP_ALIVE) {
+            throw new IllegalArgumentException(
+                    "the keep-alive is 0 to "
+                            + MAX_KEEP_ALIVE
+                            + " whole seconds, not "
+                            + keepAlive);
+        }
+        return new HiveMqConnector(configuration, (int) keepAlive.toSeconds());
     }
 
     @Override
@@ -43,6 +62,7 @@ public final class HiveMqConnector implements Connector {
         return new HiveMqConnection(
                 builder,
                 new SessionOptions(options.clientId(), announced, options.sessionExpiry()),
+                keepAliveSeconds,
                 listener);
     }
 

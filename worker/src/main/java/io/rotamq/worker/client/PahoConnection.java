@@ -17,6 +17,8 @@ import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Paho client used for one connection. Paho acknowledges by packet id, so on a reused client a
@@ -28,6 +30,7 @@ final class PahoConnection implements MqttConnection {
 
     private final MqttAsyncClient client;
     private final IMqttToken connAck;
+    private @Nullable IMqttToken lastPublish;
     private boolean closed;
 
     PahoConnection(
@@ -60,12 +63,33 @@ final class PahoConnection implements MqttConnection {
     }
 
     @Override
+    public List<Map.Entry<String, String>> connAckProperties() {
+        return userProperties(connAck.getResponseProperties());
+    }
+
+    private static List<Map.Entry<String, String>> userProperties(MqttProperties properties) {
+        return properties.getUserProperties().stream()
+                .map(p -> Map.entry(p.getKey(), p.getValue()))
+                .toList();
+    }
+
+    @Override
     public int subscribe(Subscription subscription) throws IOException {
+        return subscribe(subscription, List.of());
+    }
+
+    @Override
+    public int subscribe(Subscription subscription, List<Map.Entry<String, String>> userProperties)
+            throws IOException {
         MqttSubscription request = new MqttSubscription(subscription.filter(), subscription.qos());
         request.setNoLocal(subscription.noLocal());
         request.setRetainAsPublished(subscription.retainAsPublished());
         request.setRetainHandling(subscription.retainHandling());
         MqttProperties properties = new MqttProperties();
+        properties.setUserProperties(
+                userProperties.stream()
+                        .map(p -> new UserProperty(p.getKey(), p.getValue()))
+                        .toList());
         if (subscription.identifier() != 0) {
             properties.setSubscriptionIdentifier(subscription.identifier());
         }
@@ -91,13 +115,37 @@ final class PahoConnection implements MqttConnection {
         }
     }
 
+    /** Synchronized also because Paho assigns topic aliases without a lock. */
+    @Override
+    public synchronized void publish(String topic, byte[] payload) {
+        try {
+            if (!closed) {
+                lastPublish =
+                        client.publish(
+                                topic, new MqttMessage(payload, 0, false, new MqttProperties()));
+            }
+        } catch (MqttException e) {
+            LOG.log(Level.DEBUG, "The connection ended before a PUBLISH", e);
+        }
+    }
+
     @Override
     public void close() {
+        IMqttToken queued;
         synchronized (this) {
             if (closed) {
                 return;
             }
             closed = true;
+            queued = lastPublish;
+        }
+        try {
+            // Paho sends a DISCONNECT ahead of queued publishes.
+            if (queued != null && client.isConnected()) {
+                queued.waitForCompletion(DISCONNECT_MILLIS);
+            }
+        } catch (MqttException e) {
+            LOG.log(Level.DEBUG, "The last PUBLISH was not sent", e);
         }
         try {
             client.disconnectForcibly(0, DISCONNECT_MILLIS, client.isConnected());
@@ -131,13 +179,10 @@ final class PahoConnection implements MqttConnection {
         @Override
         public void messageArrived(String topic, MqttMessage message) {
             MqttProperties properties = message.getProperties();
-            List<Map.Entry<String, String>> userProperties =
-                    properties.getUserProperties().stream()
-                            .map(p -> Map.entry(p.getKey(), p.getValue()))
-                            .toList();
+
             // Paho 1.2.5 drops the DUP flag: isDuplicate() is always false.
             listener.onMessage(
-                    new Message(topic, message.getPayload(), userProperties),
+                    new Message(topic, message.getPayload(), userProperties(properties)),
                     new PacketInfo(
                             message.getId(), false, properties.getSubscriptionIdentifiers(), true),
                     () -> acknowledge(message));

@@ -28,6 +28,11 @@ public interface Decoder {
         };
     }
 
+    /** Identifies a record by its {@link StreamPosition}, for devices that number nothing. */
+    static Decoder streamPosition() {
+        return message -> StreamPosition.of(message).event(message);
+    }
+
     private static Event numbered(String device, Message message) {
         long generation = number("generation", message.userProperty("generation").orElse("0"));
         return Event.of(
@@ -39,7 +44,13 @@ public interface Decoder {
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "the user property '" + name + "' is missing"));
+                                        "the user property '"
+                                                + name
+                                                + "' is missing"
+                                                + (message.userProperty("offset").isPresent()
+                                                        ? ": for devices that number nothing, use"
+                                                                + " Gate.streamPosition"
+                                                        : "")));
     }
 
     private static long number(String name, String value) {

@@ -24,6 +24,12 @@ public record DeviceKey(String device, long generation) implements Comparable<De
         }
     }
 
+    static boolean isValid(String device) {
+        return !device.isEmpty()
+                && device.length() <= MAX_LENGTH
+                && device.codePoints().allMatch(Printable::isPrintable);
+    }
+
     @Override
     public int compareTo(DeviceKey other) {
         int byDevice = device.compareTo(other.device);

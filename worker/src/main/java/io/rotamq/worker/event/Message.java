@@ -30,6 +30,16 @@ public record Message(
         return Optional.empty();
     }
 
+    /** The value of the last user property with this name. The broker's follow the publisher's. */
+    public Optional<String> lastUserProperty(String name) {
+        for (int i = userProperties.size() - 1; i >= 0; i--) {
+            if (userProperties.get(i).getKey().equals(name)) {
+                return Optional.of(userProperties.get(i).getValue());
+            }
+        }
+        return Optional.empty();
+    }
+
     /** The payload as UTF-8. */
     public String text() {
         return new String(payload, UTF_8);

@@ -28,7 +28,7 @@ final class Committer<T extends Transaction> {
         this.reporter = reporter;
     }
 
-    CommitResult commit(List<Prepared<T>> batch) {
+    CommitResult commit(List<Prepared<T>> batch, CommitProgress progress) {
         List<DeviceKey> keys =
                 batch.size() == 1
                         ? List.of(key(batch.get(0)))
@@ -39,7 +39,7 @@ final class Committer<T extends Transaction> {
             for (DeviceKey key : keys) {
                 devices.add(new DeviceGate<>(settings, lease, key));
             }
-            result = admit(batch, keys, devices, lease);
+            result = admit(batch, keys, devices, lease, progress);
         }
         for (int i = 0; i < batch.size(); i++) {
             Outcome outcome = result.outcomes().get(i);
@@ -57,23 +57,44 @@ final class Committer<T extends Transaction> {
             List<Prepared<T>> batch,
             List<DeviceKey> keys,
             List<DeviceGate<T>> devices,
-            Lease<T> lease) {
+            Lease<T> lease,
+            CommitProgress progress) {
         List<Outcome> outcomes = new ArrayList<>(batch.size());
         try {
             for (Prepared<T> record : batch) {
+                progress.applying(lease, outcomes.size());
                 outcomes.add(
                         devices.get(Collections.binarySearch(keys, key(record))).admit(record));
             }
+            progress.applied();
+            progress.checkNotAborted();
             // An effect can also fail here, for example on a deferred constraint.
             return new CommitResult(outcomes, finish(devices, lease));
         } catch (Exception e) {
-            if (lease.isTransient(e)) {
-                throw e instanceof StoreException known
-                        ? known
-                        : new StoreException("the transaction failed: " + Printable.of(e), e);
-            }
-            throw new HandlerException(batch.size() == 1 ? batch.get(0).event.id() : "a batch", e);
+            throw failure(
+                    batch.size() == 1 ? batch.get(0).event.id() : "a batch", e, lease, progress);
+        } finally {
+            progress.applied();
         }
+    }
+
+    private RuntimeException failure(
+            String subject, Exception cause, Lease<T> lease, CommitProgress progress) {
+        if (!lease.isTransient(cause)) {
+            return new HandlerException(subject, cause);
+        }
+        if (lease.hasExpired()) {
+            progress.leaseExpired();
+            return new StoreException(
+                    "the effect of "
+                            + subject
+                            + " outlasted its lease: move slow work to the preparation, or lengthen"
+                            + " the lease",
+                    cause);
+        }
+        return cause instanceof StoreException known
+                ? known
+                : new StoreException("the transaction failed: " + Printable.of(cause), cause);
     }
 
     /** Changes one device's state and returns the records that this releases. */
@@ -100,7 +121,7 @@ final class Committer<T extends Transaction> {
     }
 
     private DeviceKey key(Prepared<T> record) {
-        return settings.latestState()
+        return settings.mode() == GateSettings.Mode.LATEST_STATE
                 ? new DeviceKey(record.event.device(), ALL_GENERATIONS)
                 : record.event.key();
     }

@@ -3,12 +3,14 @@ package io.rotamq.worker.gate;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Printable;
+import io.rotamq.worker.gate.GateSettings.Mode;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.Transaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The ordering decisions for one device and generation during one lease, on the lease's thread. */
@@ -20,6 +22,10 @@ final class DeviceGate<T extends Transaction> {
     private final Checkpoint before;
     private final DeviceKey key;
     private final History history;
+
+    /** Replaces the history in a stream-position gate. */
+    private final @Nullable OffsetHistory offsets;
+
     private long next;
     private int parked;
     private @Nullable String stopReason;
@@ -27,6 +33,7 @@ final class DeviceGate<T extends Transaction> {
     private boolean parkedEarlyRecord;
     private int appliedFromBuffer;
     private int skipped;
+    private @Nullable Consumer<Reporter> reports;
 
     DeviceGate(GateSettings settings, Lease<T> lease, DeviceKey key) {
         this.settings = settings;
@@ -34,6 +41,10 @@ final class DeviceGate<T extends Transaction> {
         this.before = lease.checkpoint(key);
         this.key = before.key();
         history = new History(before.history());
+        offsets =
+                settings.mode() == Mode.STREAM_POSITION
+                        ? new OffsetHistory(before.history())
+                        : null;
         next = before.next();
         parked = before.parked();
         stopReason = before.stopReason();
@@ -41,7 +52,10 @@ final class DeviceGate<T extends Transaction> {
 
     Outcome admit(Prepared<T> record) throws Exception {
         Event event = record.event;
-        if (settings.latestState()) {
+        if (offsets != null) {
+            return admitPosition(record, offsets);
+        }
+        if (settings.mode() == Mode.LATEST_STATE) {
             return admitLatest(record);
         }
         bootstrap();
@@ -51,25 +65,115 @@ final class DeviceGate<T extends Transaction> {
                 // Another worker was faster, or the device was stopped in the meantime.
                 return event.sequence() < next ? Outcome.DUPLICATE : Outcome.PARKED;
             }
+            if (history.reboots() > 0 && !event.equals(parkedAt(next))) {
+                return Outcome.STALE; // A reboot has made it a dead letter since its release.
+            }
             appliedFromBuffer++;
             return apply(record);
         }
         if (event.sequence() < next) {
-            return copy(event, history.classify(event, next));
+            return admitEarlier(record);
         }
         Event original = parkedAt(event.sequence());
         if (original != null) {
             boolean same = Arrays.equals(original.message().payload(), event.message().payload());
             return copy(event, same ? Outcome.DUPLICATE : Outcome.CONFLICT);
         }
-        return isNext ? apply(record) : parkWithinCapacity(event);
+        return isNext ? apply(record) : admitEarly(event);
+    }
+
+    private Outcome admitEarly(Event event) {
+        if (stopReason == null && parked == 0 && history.wasUsedBeforeReboot(event)) {
+            // Records arrive in order here, so this is more likely a redelivery than a new record.
+            boolean same = history.isCopyFromBeforeReboot(event);
+            return copy(event, same ? Outcome.DUPLICATE : Outcome.CONFLICT);
+        }
+        return parkWithinCapacity(event);
+    }
+
+    /** A record that precedes the checkpoint is a copy, or the sign of a reboot. */
+    private Outcome admitEarlier(Prepared<T> record) throws Exception {
+        Event event = record.event;
+        Outcome kind = history.classify(event, next);
+        if (kind != Outcome.CONFLICT) {
+            return copy(event, kind);
+        }
+        if (history.isCopyFromBeforeReboot(event)) {
+            return copy(event, Outcome.DUPLICATE);
+        }
+        if (settings.onReboot() == RebootPolicy.NEW_GENERATION
+                && history.contradictsOpening(event)) {
+            startGeneration(event);
+            return admit(record);
+        }
+        if (history.suspectReboot(next)) {
+            String consequence =
+                    "Its records below "
+                            + next
+                            + " are conflicts. Give the device a generation, or see RebootPolicy"
+                            + " and Gate.streamPosition";
+            afterCommit(reporter -> reporter.rebooted(event, consequence));
+        }
+        return copy(event, kind);
+    }
+
+    private void startGeneration(Event event) {
+        // Their predecessors cannot come any more, and the new records will have their numbers.
+        while (parked > 0) {
+            long first = lease.firstParked(key);
+            for (Event orphan : lease.parked(key, first, first + RELEASE_LIMIT)) {
+                lease.deadLetter(orphan.message(), "parked before a reboot: " + orphan.id());
+            }
+            int removed = lease.unparkBelow(key, first + RELEASE_LIMIT);
+            parked = removed == 0 ? 0 : parked - removed;
+        }
+        history.reboot(event, next);
+        next = event.sequence();
+        appliedFromBuffer = 0;
+        String consequence = "It starts generation " + (event.generation() + history.reboots());
+        afterCommit(reporter -> reporter.rebooted(event, consequence));
+    }
+
+    private Outcome admitPosition(Prepared<T> record, OffsetHistory applied) throws Exception {
+        Event event = record.event;
+        OffsetHistory.Match match = applied.match(event);
+        if (match == OffsetHistory.Match.OVERTAKEN || match == OffsetHistory.Match.OTHER_PAYLOAD) {
+            applied.markUnordered();
+        }
+        return switch (match) {
+            case NEW, OVERTAKEN -> {
+                if (event.sequence() < next) {
+                    afterCommit(reporter -> reporter.overtaken(event));
+                }
+                record.effect.apply(event, lease.transaction());
+                applied.add(event);
+                next = Math.max(next, event.sequence() + 1);
+                yield Outcome.COMMITTED;
+            }
+            case SAME_PAYLOAD -> copy(event, Outcome.DUPLICATE);
+            case OTHER_PAYLOAD -> copy(event, Outcome.CONFLICT);
+            case FORGOTTEN -> admitForgotten(event, applied);
+        };
+    }
+
+    private Outcome admitForgotten(Event event, OffsetHistory applied) {
+        if (applied.isUnordered()) {
+            lease.deadLetter(event.message(), "too old to tell from a duplicate: " + event.id());
+            return Outcome.DEAD_LETTERED;
+        }
+        afterCommit(reporter -> reporter.forgotten(event));
+        return Outcome.STALE;
+    }
+
+    private void afterCommit(Consumer<Reporter> report) {
+        reports = reports == null ? report : reports.andThen(report);
     }
 
     private Outcome admitLatest(Prepared<T> record) throws Exception {
         Event event = record.event;
         int generation = Long.compare(event.generation(), history.generation());
         if (generation < 0 || (generation == 0 && event.sequence() < next)) {
-            return copy(event, history.classify(event, next));
+            return admitEarlier(record);
         }
         if (generation > 0 || event.sequence() > next) {
             history.restart(event.generation(), event.sequence());
@@ -78,9 +182,15 @@ final class DeviceGate<T extends Transaction> {
     }
 
     private Outcome apply(Prepared<T> record) throws Exception {
-        record.effect.apply(record.event, lease.transaction());
-        history.add(record.event);
-        next = record.event.sequence() + 1;
+        Event event = record.event;
+        if (history.reboots() > 0) {
+            // The id stays unique, as an idempotency key must.
+            long generation = event.generation() + history.reboots();
+            event = Event.of(event.device(), generation, event.sequence(), event.message());
+        }
+        record.effect.apply(event, lease.transaction());
+        history.add(event);
+        next = event.sequence() + 1;
         return Outcome.COMMITTED;
     }
 
@@ -205,7 +315,8 @@ final class DeviceGate<T extends Transaction> {
                 release(released);
             }
         }
-        return new Checkpoint(key, next, history.toBytes(), parked, waitingSince, stopReason);
+        byte[] stored = offsets != null ? offsets.toBytes() : history.toBytes();
+        return new Checkpoint(key, next, stored, parked, waitingSince, stopReason);
     }
 
     private void release(List<Event> released) {
@@ -223,6 +334,9 @@ final class DeviceGate<T extends Transaction> {
 
     /** Reports the changes of state, once they are committed. */
     void report(Reporter reporter) {
+        if (reports != null) {
+            reports.accept(reporter);
+        }
         if (skipped > 0) {
             reporter.counter(Outcome.STALE).add(skipped);
         }

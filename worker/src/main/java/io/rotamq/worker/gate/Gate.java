@@ -4,6 +4,7 @@ import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.event.Printable;
+import io.rotamq.worker.gate.GateSettings.Mode;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  */
 public final class Gate<T extends Transaction> {
     private final CheckpointStore<T> store;
-    private final boolean latestState;
+    private final GateSettings settings;
     private final Preparation<Effect<Event, T>> handler;
     private final boolean hasPreparation;
     private final Reporter reporter;
@@ -38,7 +39,7 @@ public final class Gate<T extends Transaction> {
             boolean hasPreparation,
             Reporter reporter) {
         this.store = store;
-        this.latestState = settings.latestState();
+        this.settings = settings;
         this.handler = handler;
         this.hasPreparation = hasPreparation;
         this.reporter = reporter;
@@ -49,7 +50,7 @@ public final class Gate<T extends Transaction> {
     /** Strict order: every record of a device and generation is applied, in sequence. */
     public static <T extends Transaction> GateBuilder<T> ordered(
             CheckpointStore<T> store, Bootstrap bootstrap) {
-        return new GateBuilder<>(store, false, bootstrap);
+        return new GateBuilder<>(store, Mode.ORDERED, bootstrap);
     }
 
     /**
@@ -57,7 +58,17 @@ public final class Gate<T extends Transaction> {
      * newest.
      */
     public static <T extends Transaction> GateBuilder<T> latestState(CheckpointStore<T> store) {
-        return new GateBuilder<>(store, true, key -> OptionalLong.empty());
+        return new GateBuilder<>(store, Mode.LATEST_STATE, key -> OptionalLong.empty());
+    }
+
+    /**
+     * For devices without sequence numbers, on a durable group of RotaMQ: a record is applied once
+     * for its position in the stream, in the order in which the group delivers its key.
+     *
+     * @see io.rotamq.worker.event.StreamPosition
+     */
+    public static <T extends Transaction> GateBuilder<T> streamPosition(CheckpointStore<T> store) {
+        return new GateBuilder<>(store, Mode.STREAM_POSITION, key -> OptionalLong.empty());
     }
 
     /**
@@ -104,10 +115,25 @@ public final class Gate<T extends Transaction> {
      * caller.
      */
     public CommitResult commit(List<Prepared<T>> batch) {
+        return commit(batch, new CommitProgress());
+    }
+
+    /** Internal: like {@link #commit(List)}, observed from another thread. */
+    public CommitResult commit(List<Prepared<T>> batch, CommitProgress progress) {
         if (batch.size() > 1 && !supportsBatches()) {
             throw new IllegalArgumentException("this store commits one record at a time");
         }
-        return committer.commit(batch);
+        return committer.commit(batch, progress);
+    }
+
+    /** Whether this gate was made by {@link #streamPosition}. */
+    public boolean usesStreamPositions() {
+        return settings.mode() == Mode.STREAM_POSITION;
+    }
+
+    /** Whether a device's records must be offered as they arrived, also while one is retried. */
+    public boolean needsArrivalOrder() {
+        return usesStreamPositions() || settings.onReboot() == RebootPolicy.NEW_GENERATION;
     }
 
     /** Whether {@link #prepare} runs application code, and is worth a thread. */
@@ -156,11 +182,11 @@ public final class Gate<T extends Transaction> {
     }
 
     /**
-     * Parks a record whose handler keeps failing and stops its device; the checkpoint stays. In
-     * latest-state mode the record becomes a dead letter instead.
+     * Parks a record whose handler keeps failing and stops its device; the checkpoint stays. In a
+     * latest-state or stream-position gate the record becomes a dead letter instead.
      */
     public void quarantine(Event event, String reason) {
-        if (latestState) {
+        if (settings.mode() != Mode.ORDERED) {
             deadLetter(event.message(), reason);
             return;
         }
@@ -185,8 +211,13 @@ public final class Gate<T extends Transaction> {
         reporter.counter(Outcome.DEAD_LETTERED).increment();
     }
 
-    /** Lets a stopped device continue at its checkpoint, from the next sweep of any worker. */
+    /**
+     * Lets a stopped device continue at its checkpoint, from the next sweep of any worker.
+     *
+     * @throws IllegalArgumentException if the store has no checkpoint of this device and generation
+     */
     public void resume(DeviceKey key) {
+        checkResumable(key);
         committer.update(
                 key,
                 device -> {
@@ -198,9 +229,10 @@ public final class Gate<T extends Transaction> {
     /**
      * Like {@link #resume(DeviceKey)}, but gives up the records before {@code nextSequence}.
      *
-     * @throws IllegalArgumentException if that would move the checkpoint backwards
+     * @throws IllegalArgumentException if there is no checkpoint, or it would move backwards
      */
     public void resume(DeviceKey key, long nextSequence) {
+        checkResumable(key);
         committer.update(
                 key,
                 device -> {
@@ -209,8 +241,26 @@ public final class Gate<T extends Transaction> {
                 });
     }
 
+    private void checkResumable(DeviceKey key) {
+        if (settings.mode() != Mode.ORDERED) {
+            throw new IllegalArgumentException("only an ordered gate stops and resumes devices");
+        }
+        if (store.checkpoint(key).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the store has no device '"
+                            + key.device()
+                            + "' with generation "
+                            + key.generation());
+        }
+    }
+
     /** How often this gate object has produced the outcome. */
     public long count(Outcome outcome) {
         return reporter.counter(outcome).sum();
+    }
+
+    /** How often this gate object has seen the incident. */
+    public long count(GateCounter counter) {
+        return reporter.counter(counter).sum();
     }
 }

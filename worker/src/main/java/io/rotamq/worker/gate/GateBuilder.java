@@ -1,6 +1,7 @@
 package io.rotamq.worker.gate;
 
 import io.rotamq.worker.event.Event;
+import io.rotamq.worker.gate.GateSettings.Mode;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Transaction;
 import java.time.Duration;
@@ -13,19 +14,20 @@ import java.time.InstantSource;
  */
 public final class GateBuilder<T extends Transaction> {
     private final CheckpointStore<T> store;
-    private final boolean latestState;
+    private final Mode mode;
     private final Bootstrap bootstrap;
     private int gapCapacity = 10_000;
     private Duration gapTimeout = Duration.ofMinutes(5);
     private GapProcedure onGap = GapProcedure.stop();
     private CopyPolicy onDuplicate = CopyPolicy.DISCARD;
     private CopyPolicy onConflict = CopyPolicy.DEAD_LETTER;
+    private RebootPolicy onReboot = RebootPolicy.REPORT;
     private InstantSource clock = InstantSource.system();
     private GateListener listener = new GateListener() {};
 
-    GateBuilder(CheckpointStore<T> store, boolean latestState, Bootstrap bootstrap) {
+    GateBuilder(CheckpointStore<T> store, Mode mode, Bootstrap bootstrap) {
         this.store = store;
-        this.latestState = latestState;
+        this.mode = mode;
         this.bootstrap = bootstrap;
     }
 
@@ -60,9 +62,16 @@ public final class GateBuilder<T extends Transaction> {
         return this;
     }
 
+    /** Default: {@link RebootPolicy#REPORT}. A stream-position gate is not affected by reboots. */
+    public GateBuilder<T> onReboot(RebootPolicy policy) {
+        onReboot = policy;
+        return this;
+    }
+
     private CopyPolicy supported(CopyPolicy policy) {
-        if (latestState && policy == CopyPolicy.STOP) {
-            throw new IllegalArgumentException("a latest-state gate cannot stop a device");
+        if (mode != Mode.ORDERED && policy == CopyPolicy.STOP) {
+            String kind = mode == Mode.LATEST_STATE ? "latest-state" : "stream-position";
+            throw new IllegalArgumentException("a " + kind + " gate cannot stop a device");
         }
         return policy;
     }
@@ -96,13 +105,14 @@ public final class GateBuilder<T extends Transaction> {
     private Gate<T> create(boolean hasPreparation, Preparation<Effect<Event, T>> handler) {
         GateSettings settings =
                 new GateSettings(
-                        latestState,
+                        mode,
                         bootstrap,
                         gapCapacity,
                         gapTimeout,
                         onGap,
                         onDuplicate,
                         onConflict,
+                        onReboot,
                         clock);
         return new Gate<>(store, settings, handler, hasPreparation, new Reporter(listener));
     }

@@ -13,5 +13,9 @@ public interface GateListener {
     /** A gap timed out. */
     default void onGap(Gap gap) {}
 
+    /** A device was stopped. */
     default void onStop(DeviceKey key, String reason) {}
+
+    /** This record suggests that its device restarted its numbering without a new generation. */
+    default void onReboot(Event event) {}
 }

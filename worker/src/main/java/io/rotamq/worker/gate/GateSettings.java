@@ -5,11 +5,18 @@ import java.time.InstantSource;
 
 /** A gate's policies, as {@link GateBuilder} describes them. */
 record GateSettings(
-        boolean latestState,
+        Mode mode,
         Bootstrap bootstrap,
         int gapCapacity,
         Duration gapTimeout,
         GapProcedure onGap,
         CopyPolicy onDuplicate,
         CopyPolicy onConflict,
-        InstantSource clock) {}
+        RebootPolicy onReboot,
+        InstantSource clock) {
+    enum Mode {
+        ORDERED,
+        LATEST_STATE,
+        STREAM_POSITION
+    }
+}

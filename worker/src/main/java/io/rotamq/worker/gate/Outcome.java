@@ -12,7 +12,7 @@ public enum Outcome {
     DUPLICATE,
     /** The identity of a committed or parked record with a different payload. */
     CONFLICT,
-    /** Older than the bootstrap, the last reset or, in latest-state mode, the current state. */
+    /** Older than the bootstrap, the last reset, the latest state or the remembered offsets. */
     STALE,
     /** Stored as a dead letter. */
     DEAD_LETTERED,

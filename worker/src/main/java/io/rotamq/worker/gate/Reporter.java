@@ -6,13 +6,20 @@ import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts and logs what a gate has committed, and calls its listener. Thread-safe. */
 final class Reporter {
     private static final System.Logger LOG = System.getLogger(Gate.class.getName());
 
+    private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
+
     private final Map<Outcome, LongAdder> counts = new EnumMap<>(Outcome.class);
+    private final Map<GateCounter, LongAdder> incidents = new EnumMap<>(GateCounter.class);
+    private final AtomicLong nextOvertakenWarning = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextForgottenWarning = new AtomicLong(System.nanoTime());
     private final GateListener listener;
 
     Reporter(GateListener listener) {
@@ -20,10 +27,17 @@ final class Reporter {
         for (Outcome outcome : Outcome.values()) {
             counts.put(outcome, new LongAdder());
         }
+        for (GateCounter counter : GateCounter.values()) {
+            incidents.put(counter, new LongAdder());
+        }
     }
 
     LongAdder counter(Outcome outcome) {
         return Objects.requireNonNull(counts.get(outcome));
+    }
+
+    LongAdder counter(GateCounter counter) {
+        return Objects.requireNonNull(incidents.get(counter));
     }
 
     void outcome(Event event, Outcome outcome) {
@@ -32,6 +46,7 @@ final class Reporter {
     }
 
     void gap(Gap gap) {
+        counter(GateCounter.GAPS).increment();
         LOG.log(
                 Level.WARNING,
                 "Records "
@@ -45,8 +60,50 @@ final class Reporter {
     }
 
     void stopped(DeviceKey key, String reason) {
+        counter(GateCounter.STOPS).increment();
         LOG.log(Level.ERROR, "Device " + key + " is stopped: " + reason);
         call(() -> listener.onStop(key, reason));
+    }
+
+    void rebooted(Event event, String consequence) {
+        counter(GateCounter.REBOOTS).increment();
+        LOG.log(
+                Level.WARNING,
+                "Probable reboot of device "
+                        + event.key()
+                        + ": record "
+                        + event.sequence()
+                        + " came again with another payload. "
+                        + consequence);
+        call(() -> listener.onReboot(event));
+    }
+
+    void overtaken(Event event) {
+        counter(GateCounter.OUT_OF_ORDER).increment();
+        warnAtIntervals(
+                nextOvertakenWarning,
+                "Applied "
+                        + event.id()
+                        + " after a later record of its key. For order, give the group the type"
+                        + " key_shared");
+    }
+
+    void forgotten(Event event) {
+        warnAtIntervals(
+                nextForgottenWarning,
+                "Skipped "
+                        + event.id()
+                        + " as a replay: "
+                        + OffsetHistory.DEPTH
+                        + " later records of its key are applied");
+    }
+
+    private static void warnAtIntervals(AtomicLong next, String message) {
+        long now = System.nanoTime();
+        long due = next.get();
+        if (now - due >= 0 && next.compareAndSet(due, now + WARNING_INTERVAL)) {
+            LOG.log(Level.WARNING, message);
+        }
     }
 
     private static void call(Runnable callback) {

@@ -13,6 +13,8 @@ interface Dialect {
 
     void createSchema(Sql sql);
 
+    boolean hasSchema(Sql sql);
+
     /** Starts a transaction that locks the devices' rows, creating those that are missing. */
     List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys);
 
@@ -37,6 +39,16 @@ interface Dialect {
      * one by one. If so, this begins another, for the caller to roll back.
      */
     default boolean restartIfRolledBack(Connection connection) throws SQLException {
+        return false;
+    }
+
+    /** How long a transaction may be silent before the database ends it. */
+    default long leaseNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Ends another thread's transaction; false if its locks are not per device. */
+    default boolean abort(Connection connection) {
         return false;
     }
 }

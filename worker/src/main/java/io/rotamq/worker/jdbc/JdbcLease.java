@@ -144,6 +144,16 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     }
 
     @Override
+    public boolean hasExpired() {
+        return transaction.hasExpired();
+    }
+
+    @Override
+    public boolean abort() {
+        return dialect.abort(sql.connection());
+    }
+
+    @Override
     public void close() {
         transaction.end();
         connections.release(sql);

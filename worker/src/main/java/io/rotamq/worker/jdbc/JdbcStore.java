@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -27,11 +28,19 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     private final Connections connections;
 
     private JdbcStore(
-            Connections.Source source, boolean reuse, Dialect dialect, JdbcOptions options) {
+            Connections.Source source,
+            boolean reuse,
+            Dialect dialect,
+            JdbcOptions options,
+            boolean create) {
         this.dialect = dialect;
         connections = new Connections(source, reuse, dialect, options.tablePrefix());
         try {
-            createSchema();
+            if (create) {
+                createSchema();
+            } else {
+                checkSchema(options.tablePrefix());
+            }
         } catch (RuntimeException e) {
             connections.close();
             throw e;
@@ -56,7 +65,22 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         return open(url, JdbcOptions.DEFAULT);
     }
 
+    /** Like {@link #open(String)}, with another table prefix or lease time. */
     public static JdbcStore open(String url, JdbcOptions options) {
+        return open(url, options, true);
+    }
+
+    /**
+     * Opens the store of a pool that has run before, and creates no file or table.
+     *
+     * @throws StoreException if the database cannot be opened
+     * @throws IllegalArgumentException if it has no tables with this prefix
+     */
+    public static JdbcStore openExisting(String url, JdbcOptions options) {
+        return open(url, options, false);
+    }
+
+    private static JdbcStore open(String url, JdbcOptions options, boolean create) {
         Dialect dialect = dialect(url, options);
         try {
             DriverManager.getDriver(url);
@@ -69,7 +93,12 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
                     "no JDBC driver accepts the URL: check it, and add the dependency " + driver,
                     e);
         }
-        return new JdbcStore(() -> DriverManager.getConnection(url), true, dialect, options);
+        Properties properties = new Properties();
+        if (!create && dialect instanceof SqliteDialect) {
+            properties.setProperty("open_mode", SqliteDialect.OPEN_WITHOUT_CREATING);
+        }
+        return new JdbcStore(
+                () -> DriverManager.getConnection(url, properties), true, dialect, options, create);
     }
 
     /**
@@ -84,7 +113,7 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         } catch (SQLException e) {
             throw Sql.failure(e);
         }
-        return new JdbcStore(pool::getConnection, false, dialect(url, options), options);
+        return new JdbcStore(pool::getConnection, false, dialect(url, options), options, true);
     }
 
     // Errors never quote the URL: it may hold a password.
@@ -121,6 +150,15 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20L * attempt));
             }
+        }
+    }
+
+    private void checkSchema(String prefix) {
+        if (!inTransaction(dialect::hasSchema)) {
+            throw new IllegalArgumentException(
+                    "the database has no table "
+                            + prefix
+                            + "checkpoint: check its name, the schema and the table prefix");
         }
     }
 
@@ -164,6 +202,12 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     public Optional<Checkpoint> checkpoint(DeviceKey key) {
         String query = CHECKPOINTS + " WHERE device = ? AND generation = ?";
         return select(query, Schema::checkpoint, key.device(), key.generation()).stream().findAny();
+    }
+
+    /** The checkpoints of a device's generations, in ascending order. */
+    public List<Checkpoint> checkpoints(String device) {
+        return select(
+                CHECKPOINTS + " WHERE device = ? ORDER BY generation", Schema::checkpoint, device);
     }
 
     @Override

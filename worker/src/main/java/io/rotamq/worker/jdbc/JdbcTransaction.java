@@ -26,6 +26,9 @@ public final class JdbcTransaction implements Transaction {
     /** An effect has used the connection, whose errors this class does not see. */
     private boolean connectionUsed;
 
+    private long lastUse = System.nanoTime();
+    private boolean expired;
+
     JdbcTransaction(Connection connection, Dialect dialect, long fencingToken) {
         this.dialect = dialect;
         this.connection = connection;
@@ -43,6 +46,8 @@ public final class JdbcTransaction implements Transaction {
                 failure = e;
             }
             throw e;
+        } finally {
+            lastUse = System.nanoTime();
         }
     }
 
@@ -79,6 +84,8 @@ public final class JdbcTransaction implements Transaction {
         } catch (SQLException e) {
             failure = e;
             throw e;
+        } finally {
+            lastUse = System.nanoTime();
         }
     }
 
@@ -122,12 +129,27 @@ public final class JdbcTransaction implements Transaction {
 
     /** Throws if earlier writes were lost, even though an effect caught that error. */
     void checkIntact() throws SQLException {
+        noteUse();
         if (failure == null && connectionUsed && dialect.restartIfRolledBack(connection)) {
             failure = new SQLException("the transaction was rolled back during an effect");
         }
         if (failure != null) {
             throw failure;
         }
+    }
+
+    /** Whether the holder, and not the database, has been silent for longer than the lease. */
+    boolean hasExpired() {
+        if (connectionUsed) {
+            noteUse(); // The statement that failed may have been the effect's own.
+        }
+        return expired;
+    }
+
+    private void noteUse() {
+        long now = System.nanoTime();
+        expired |= now - lastUse >= dialect.leaseNanos();
+        lastUse = now;
     }
 
     void end() {

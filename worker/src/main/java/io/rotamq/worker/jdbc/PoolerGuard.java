@@ -46,7 +46,7 @@ final class PoolerGuard {
         }
     }
 
-    private static Class<?> driverType(Connection connection) throws ClassNotFoundException {
+    static Class<?> driverType(Connection connection) throws ClassNotFoundException {
         try {
             return Class.forName(DRIVER_CONNECTION);
         } catch (ClassNotFoundException e) {

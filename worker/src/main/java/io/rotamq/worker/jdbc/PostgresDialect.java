@@ -3,9 +3,11 @@ package io.rotamq.worker.jdbc;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
 import java.lang.System.Logger.Level;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * PostgreSQL: a lease is a row lock, which the server ends when its holder stays silent. Arrays
@@ -21,7 +23,7 @@ final class PostgresDialect implements Dialect {
      * standby.
      */
     private static final List<String> TRANSIENT_STATES =
-            List.of("08", "40", "53", "57P", "58", "55P03", "25P03", READ_ONLY);
+            List.of("08", "40", "53", "57P", "58", Sql.LOCK_TIMEOUT, "25P03", READ_ONLY);
 
     // The lateral join locks in array order, which all workers share, so they cannot deadlock.
     // The token is drawn after the lock, from a sequence, which a rollback does not take back.
@@ -34,6 +36,11 @@ final class PostgresDialect implements Dialect {
                 WHERE device = k.d AND generation = k.g FOR NO KEY UPDATE) AS c
             """
                     .formatted(Schema.CHECKPOINT);
+
+    // Devices that share a transaction must not wait behind one that a slow effect holds elsewhere.
+    // The condition has no column, so it is evaluated before the first lock.
+    private static final String LOCK_SEVERAL =
+            LOCK + "WHERE (SELECT set_config('lock_timeout', '2s', true)) IS NOT NULL";
 
     private static final String CREATE =
             """
@@ -80,10 +87,9 @@ final class PostgresDialect implements Dialect {
     @Override
     public void createSchema(Sql sql) {
         // Even with IF NOT EXISTS, DDL needs privileges and blocks running workers.
-        String exists =
-                "SELECT 1 FROM pg_class WHERE relname = '{p}token' AND pg_table_is_visible(oid)";
+
         sql.update("SELECT pg_advisory_xact_lock(hashtext('{p}checkpoint'))");
-        if (sql.query(exists, row -> true).isEmpty()) {
+        if (!hasSchema(sql)) {
             Schema.create(sql, "TEXT COLLATE \"C\"", "BYTEA", "BIGSERIAL PRIMARY KEY");
             // Free space in each page lets checkpoint updates skip the indexes.
             sql.update("ALTER TABLE {p}checkpoint SET (fillfactor = 50)");
@@ -101,11 +107,19 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public boolean hasSchema(Sql sql) {
+        String exists =
+                "SELECT 1 FROM pg_class WHERE relname = '{p}token' AND pg_table_is_visible(oid)";
+        return !sql.query(exists, row -> true).isEmpty();
+    }
+
+    @Override
     public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys) {
         String[] devices = keys.stream().map(DeviceKey::device).toArray(String[]::new);
         long[] generations = keys.stream().mapToLong(DeviceKey::generation).toArray();
         String timeout = Integer.toString(leaseMillis);
-        List<Schema.Locked> rows = sql.query(LOCK, Schema::locked, timeout, devices, generations);
+        String lock = keys.size() > 1 ? LOCK_SEVERAL : LOCK;
+        List<Schema.Locked> rows = sql.query(lock, Schema::locked, timeout, devices, generations);
         if (rows.size() == keys.size()) {
             return rows;
         }
@@ -113,7 +127,7 @@ final class PostgresDialect implements Dialect {
         sql.commit();
         sql.update(CREATE, devices, generations, timeout);
         sql.commit();
-        return sql.query(LOCK, Schema::locked, timeout, devices, generations);
+        return sql.query(lock, Schema::locked, timeout, devices, generations);
     }
 
     @Override
@@ -147,5 +161,27 @@ final class PostgresDialect implements Dialect {
     public boolean isTransient(SQLException failure) {
         String state = failure.getSQLState();
         return state != null && TRANSIENT_STATES.stream().anyMatch(state::startsWith);
+    }
+
+    @Override
+    public long leaseNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    }
+
+    @Override
+    public boolean abort(Connection connection) {
+        try {
+            // The server notices a closed connection only between statements.
+            Class<?> driver = PoolerGuard.driverType(connection);
+            driver.getMethod("cancelQuery").invoke(connection.unwrap(driver));
+        } catch (ReflectiveOperationException | SQLException e) {
+            LOG.log(Level.DEBUG, "Cancelling a statement failed", e);
+        }
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            LOG.log(Level.DEBUG, "Aborting a connection failed", e);
+        }
+        return true;
     }
 }

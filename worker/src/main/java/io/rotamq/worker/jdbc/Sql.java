@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread at a time.
  */
 final class Sql {
+    /** PostgreSQL's SQLSTATE for a lock wait that timed out. */
+    static final String LOCK_TIMEOUT = "55P03";
+
     private final Connection connection;
     private final String prefix;
     private @Nullable SQLException lastFailure;
@@ -98,6 +101,10 @@ final class Sql {
     }
 
     static StoreException failure(SQLException e) {
-        return new StoreException("the database failed: " + Printable.of(e), e);
+        String cause =
+                LOCK_TIMEOUT.equals(e.getSQLState())
+                        ? "another transaction holds a lock: "
+                        : "the database failed: ";
+        return new StoreException(cause + Printable.of(e), e);
     }
 }

@@ -17,6 +17,9 @@ final class SqliteDialect implements Dialect {
 
     private static final int SQLITE_ERROR = 1;
 
+    /** SQLITE_OPEN_READWRITE and SQLITE_OPEN_URI. */
+    static final String OPEN_WITHOUT_CREATING = "66";
+
     private final Duration lockTimeout;
 
     SqliteDialect(Duration lockTimeout) {
@@ -34,6 +37,12 @@ final class SqliteDialect implements Dialect {
     @Override
     public void createSchema(Sql sql) {
         Schema.create(sql, "TEXT", "BLOB", "INTEGER PRIMARY KEY AUTOINCREMENT");
+    }
+
+    @Override
+    public boolean hasSchema(Sql sql) {
+        String exists = "SELECT 1 FROM sqlite_master WHERE name = '{p}checkpoint'";
+        return !sql.query(exists, row -> true).isEmpty();
     }
 
     @Override

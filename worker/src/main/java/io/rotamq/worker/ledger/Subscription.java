@@ -36,6 +36,16 @@ public record Subscription(
                 filter, identifier, qos, noLocal, retainAsPublished, retainHandling);
     }
 
+    /** Whether the filter is {@code $share/NAME/FILTER}. */
+    public boolean isShared() {
+        return TopicFilter.isShared(filter);
+    }
+
+    /** Whether the filter, without any share name, matches the topic. */
+    public boolean matches(String topic) {
+        return new TopicFilter(filter).matches(topic.split("/", -1));
+    }
+
     private static void checkRange(String name, int value, int max) {
         if (value < 0 || value > max) {
             throw new IllegalArgumentException(name + " is 0 to " + max + ", not " + value);

@@ -40,6 +40,21 @@ public interface Lease<T extends Transaction> extends AutoCloseable {
      */
     boolean isTransient(Exception failure);
 
+    /** Whether the store may have ended this lease because its holder was silent for too long. */
+    default boolean hasExpired() {
+        return false;
+    }
+
+    /**
+     * Rolls back from another thread, while an effect runs, so that others can own the devices. The
+     * holder must still close the lease.
+     *
+     * @return false, with no change, if this store would gain nothing by it
+     */
+    default boolean abort() {
+        return false;
+    }
+
     @Override
     void close();
 }

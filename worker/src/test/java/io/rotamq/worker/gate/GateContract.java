@@ -13,15 +13,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
+import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.DeadLetter;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.Transaction;
+import io.rotamq.worker.testkit.CapturedLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +131,134 @@ abstract class GateContract<T extends Transaction> {
     }
 
     @Test
-    void comparesTheLastSixteenPayloads() {
+    void comparesTheFirstFourAndTheLastSixteenPayloads() {
         var gate = recording(fromOne());
-        LongStream.rangeClosed(1, 17).forEach(i -> gate.offer(Event.of("A", i, "p" + i)));
-        assertThat(offer(gate, 1, 2)).containsExactly(DUPLICATE, CONFLICT);
+        send(gate, "p", 1, 21);
+        assertThat(offer(gate, 5, 6)).containsExactly(DUPLICATE, CONFLICT);
+        assertThat(send(gate, "p", 1, 4)).containsOnly(DUPLICATE);
+        assertThat(offer(gate, 4)).containsExactly(CONFLICT);
+    }
+
+    private static List<Outcome> send(Gate<?> gate, String payload, long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(i -> gate.offer(Event.of("A", i, payload + i)))
+                .toList();
+    }
+
+    @Test
+    void aRebootWithoutAGenerationIsReportedOnceAndDiscardsNothing() {
+        var gate = recording(fromOne());
+        send(gate, "old", 1, 100);
+        try (CapturedLog log = new CapturedLog()) {
+            assertThat(send(gate, "new", 1, 100)).containsOnly(CONFLICT);
+            assertThat(send(gate, "new", 101, 120)).containsOnly(COMMITTED);
+            assertThat(log.lines)
+                    .singleElement()
+                    .asString()
+                    .contains("Probable reboot of device A/0");
+        }
+        assertThat(store.deadLetters(999)).hasSize(100);
+        assertThat(gate.count(GateCounter.REBOOTS)).isOne();
+        assertThat(send(gate, "new", 50, 50)).as("the suspicion has ended").containsOnly(DUPLICATE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRebootCanStartANewGeneration(boolean latestState) {
+        var gate =
+                recording(
+                        (latestState ? Gate.latestState(store) : fromOne())
+                                .onReboot(RebootPolicy.NEW_GENERATION));
+        assertThat(send(gate, "old", 1, 30)).containsOnly(COMMITTED);
+        assertThat(send(gate, "new", 1, 40)).containsOnly(COMMITTED);
+        assertThat(send(gate, "new", 1, 40)).containsOnly(DUPLICATE);
+        assertThat(send(gate, "third", 1, 2)).containsOnly(COMMITTED);
+        assertThat(applied)
+                .extracting(Event::id)
+                .hasSize(72)
+                .doesNotHaveDuplicates()
+                .endsWith("A/1/40", "A/2/1", "A/2/2");
+        assertThat(gate.count(GateCounter.REBOOTS)).isEqualTo(2);
+    }
+
+    @Test
+    void recordsFromBeforeARebootAreNotAppliedInTheNewGeneration() {
+        var gate = recording(fromOne().onReboot(RebootPolicy.NEW_GENERATION));
+        send(gate, "old", 1, 30);
+        assertThat(send(gate, "old", 32, 33)).containsOnly(PARKED);
+        assertThat(send(gate, "old", 1, 1)).as("the same first payload").containsOnly(DUPLICATE);
+        assertThat(send(gate, "new", 2, 3)).containsOnly(COMMITTED);
+        assertThat(send(gate, "old", 1, 3)).containsExactly(STALE, DUPLICATE, DUPLICATE);
+        assertThat(send(gate, "old", 14, 15)).containsExactly(CONFLICT, DUPLICATE);
+        assertThat(send(gate, "new", 4, 35)).containsOnly(COMMITTED);
+        assertThat(applied.subList(30, applied.size()))
+                .hasSize(34)
+                .allMatch(event -> event.text().startsWith("new"));
+        assertThat(store.deadLetters(9))
+                .extracting(letter -> letter.message().text())
+                .containsExactly("old32", "old33", "old14");
+    }
+
+    @Test
+    void aCheckpointWithoutFirstDigestsNoticesARebootAtItsLastSixteen() {
+        var gate = recording(fromOne().onReboot(RebootPolicy.NEW_GENERATION));
+        send(gate, "old", 1, 20);
+        try (Lease<T> lease = store.acquire(List.of(A))) {
+            byte[] shorter = Arrays.copyOf(lease.checkpoint(A).history(), 80);
+            lease.commit(List.of(new Checkpoint(A, 21, shorter, 0, 0, null)));
+        }
+        assertThat(send(gate, "old", 19, 21)).containsExactly(DUPLICATE, DUPLICATE, COMMITTED);
+        assertThat(send(gate, "new", 5, 6)).containsExactly(DUPLICATE, CONFLICT);
+        assertThat(gate.count(GateCounter.REBOOTS)).isOne();
+    }
+
+    @Test
+    void resumingAnUnknownDeviceIsAnErrorAndStoresNothing() {
+        var gate = recording(fromOne());
+        offer(gate, 1);
+        for (DeviceKey mistyped : List.of(new DeviceKey("a", 0), new DeviceKey("A", 1))) {
+            assertThatThrownBy(() -> gate.resume(mistyped)).hasMessageContaining("has no device");
+            assertThatThrownBy(() -> gate.resume(mistyped, 5))
+                    .hasMessageContaining("has no device");
+            assertThat(store.checkpoint(mistyped)).isEmpty();
+        }
+    }
+
+    private static List<Outcome> at(Gate<?> gate, String stream, long... offsets) {
+        return LongStream.of(offsets)
+                .mapToObj(
+                        offset ->
+                                gate.offer(
+                                        new StreamPosition(stream, 0, offset, "A")
+                                                .event(a(0).message())))
+                .toList();
+    }
+
+    @Test
+    void aGateByPositionAppliesEachOffsetOfEachStreamOnce() {
+        var gate = recording(Gate.streamPosition(store));
+        assertThat(at(gate, "first", 0, 9, 0, 9, 12))
+                .containsExactly(COMMITTED, COMMITTED, DUPLICATE, DUPLICATE, COMMITTED);
+        assertThat(at(gate, "recreated", 0, 3)).containsOnly(COMMITTED);
+        assertThat(
+                        gate.offer(
+                                new StreamPosition("first", 0, 9, "A")
+                                        .event(Event.of("A", 0, "other").message())))
+                .isEqualTo(CONFLICT);
+        assertApplied(0, 9, 12, 0, 3);
+    }
+
+    @Test
+    void aGateByPositionSkipsAReplayButLosesNoOvertakenRecord() {
+        var gate = recording(Gate.streamPosition(store));
+        at(gate, "s", LongStream.range(1, 41).map(i -> 2 * i).toArray());
+        try (CapturedLog log = new CapturedLog()) {
+            assertThat(at(gate, "s", 2, 4)).containsOnly(STALE);
+            assertThat(at(gate, "s", 77, 77, 3))
+                    .containsExactly(COMMITTED, DUPLICATE, DEAD_LETTERED);
+            assertThat(log.lines).hasSize(2);
+        }
+        assertThat(gate.count(GateCounter.OUT_OF_ORDER)).isOne();
     }
 
     @Test

@@ -1,0 +1,18 @@
+package io.rotamq.worker;
+
+/** The broker's side of a record. It is finished once, by {@link #done} or {@link #handBack}. */
+@FunctionalInterface
+interface Delivery {
+    /** The record's outcome is stored, or the broker has revoked it. */
+    void done();
+
+    /** Leaves a failed record to the broker, as the policy says; false if it cannot take it. */
+    default boolean handBack(FailurePolicy policy, String reason) {
+        return false;
+    }
+
+    /** Whether the broker has taken the record back, so that working on it would be wasted. */
+    default boolean isRevoked() {
+        return false;
+    }
+}

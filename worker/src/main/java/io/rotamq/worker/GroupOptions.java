@@ -1,0 +1,60 @@
+package io.rotamq.worker;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What a member of a share group asks of RotaMQ, in the user properties of its SUBSCRIBE. Other
+ * brokers ignore them. Immutable.
+ */
+public final class GroupOptions {
+    /** No request. */
+    public static final GroupOptions DEFAULT = new GroupOptions(List.of());
+
+    private final List<Map.Entry<String, String>> userProperties;
+
+    private GroupOptions(List<Map.Entry<String, String>> userProperties) {
+        this.userProperties = List.copyOf(userProperties);
+    }
+
+    /**
+     * In a {@code key_shared} group, takes only the keys that match one of these patterns, in which
+     * {@code *} and {@code ?} are wildcards.
+     */
+    public GroupOptions withKeyFilters(String... patterns) {
+        if (patterns.length == 0) {
+            throw new IllegalArgumentException("no key filter given: use * for all keys");
+        }
+        return with("key-filter", patterns);
+    }
+
+    /**
+     * Declares a durable group of this type, if its stream has {@code client-subscriptions}. An
+     * existing group of another type refuses the subscription.
+     */
+    public GroupOptions withType(SubscriptionType type) {
+        return with("subscription-type", type.name().toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Where a group that {@link #withType} declares begins: {@code earliest}, {@code latest}, an
+     * offset, a time or an age such as {@code 1h}.
+     */
+    public GroupOptions withStart(String start) {
+        return with("start", start);
+    }
+
+    private GroupOptions with(String name, String... values) {
+        List<Map.Entry<String, String>> changed = new ArrayList<>(userProperties);
+        changed.removeIf(property -> property.getKey().equals(name));
+        Stream.of(values).forEach(value -> changed.add(Map.entry(name, value)));
+        return new GroupOptions(changed);
+    }
+
+    List<Map.Entry<String, String>> userProperties() {
+        return userProperties;
+    }
+}

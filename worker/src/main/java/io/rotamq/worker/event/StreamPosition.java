@@ -1,0 +1,75 @@
+package io.rotamq.worker.event;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Where a RotaMQ stream has stored a message.
+ *
+ * @param streamId changes when the stream is deleted and created again
+ * @param key the stream's key of the message
+ */
+public record StreamPosition(String streamId, int partition, long offset, String key) {
+    /**
+     * Reads the last occurrence of each user property, because a publisher may use the same names.
+     *
+     * @throws IllegalArgumentException if the message does not come from a durable group
+     */
+    public static StreamPosition of(Message message) {
+        return new StreamPosition(
+                required(message, "stream-id"),
+                (int) number(message, "partition", Integer.MAX_VALUE),
+                number(message, "offset", Event.MAX_SEQUENCE),
+                required(message, "key"));
+    }
+
+    /**
+     * The record at this position. Its device is the key, or a digest of a key that is no valid
+     * device name. Its generation stands for the stream and partition; its sequence is the offset.
+     */
+    public Event event(Message message) {
+        String device =
+                DeviceKey.isValid(key) ? key : "sha256:" + HexFormat.of().formatHex(digest(key));
+        long generation = ByteBuffer.wrap(digest(streamId + "/" + partition)).getLong() >>> 1;
+        return Event.of(device, generation, offset, message);
+    }
+
+    private static byte[] digest(String text) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private static String required(Message message, String name) {
+        return message.lastUserProperty(name)
+                .orElseThrow(
+                        () ->
+                                invalid(
+                                        name,
+                                        "is missing: only a durable group gives stream positions"));
+    }
+
+    private static long number(Message message, String name, long max) {
+        String value = required(message, name);
+        long number;
+        try {
+            number = Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            number = -1;
+        }
+        if (number < 0 || number > max) {
+            throw invalid(name, "is not 0 to " + max + ": " + Printable.of(value));
+        }
+        return number;
+    }
+
+    private static IllegalArgumentException invalid(String name, String problem) {
+        return new IllegalArgumentException("the user property '" + name + "' " + problem);
+    }
+}
