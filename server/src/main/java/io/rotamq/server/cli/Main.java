@@ -6,6 +6,7 @@ import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
 import io.rotamq.tools.bench.BenchCommand;
+import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
 import io.rotamq.tools.work.WorkCommand;
 import java.io.OutputStreamWriter;
@@ -128,6 +129,7 @@ public final class Main implements Callable<Integer> {
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
         commands.put("work", () -> new WorkCommand(stopSignal::onStop));
+        commands.put("gate", GateCommand::new);
         commands.put("qualify", QualifyCommand::new);
         commands.put("import", () -> new ImportCommand(context));
         commands.put("completion", Completion::new);
