@@ -402,6 +402,7 @@ components:
         dead-letters: {type: integer, description: Those that await a decision.}
         declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         counts: {$ref: "#/components/schemas/Counts"}
+        warnings: {type: array, items: {type: string}, description: Only in the answer to a creation or change.}
         to: {type: string, description: Only in the answer to a seek. The position that was used; a time is in UTC.}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
     PartitionCursor:

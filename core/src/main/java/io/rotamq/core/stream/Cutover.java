@@ -5,14 +5,12 @@ import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
-import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,10 +143,7 @@ public final class Cutover {
         abort = giveUp;
         long deadline = loop.now() + FLUSH_MILLIS;
         // Once each shard has had a turn, its publishes from before the beginning are here.
-        Callback.<Integer, Boolean>all(
-                IntStream.range(0, host.shards()).boxed().toList(),
-                (shard, done) -> host.loop(shard).execute(() -> done.done(true)),
-                Callback.of(_ -> loop.execute(() -> awaitFlush(deadline)), _ -> {}));
+        host.afterEachShard(loop, () -> awaitFlush(deadline));
     }
 
     private void awaitFlush(long deadline) {

@@ -69,7 +69,15 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         GroupBinding binding = new GroupBinding(host, filter, loop);
         host.routes().sources().bind(filter.toString(), binding);
         binding.draining = find(host, filter) != null;
+        if (binding.draining) {
+            binding.keepBacklog();
+        }
         return binding;
+    }
+
+    /** Once it is bound to a live group: the backlog outlasts the group's members. Any thread. */
+    public void keepBacklog() {
+        BacklogPlaceholder.join(host, filter, loop, () -> draining);
     }
 
     static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {

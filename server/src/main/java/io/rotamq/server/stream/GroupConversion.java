@@ -102,11 +102,11 @@ public final class GroupConversion {
                 StreamOptions.subscription(
                         options, SubscriptionPatch.normalize(subscriptionOptions, stream));
         String disorder = Equivalence.lostOrder(settings.choice(), stream);
-        if (disorder != null
-                && !subscriptionOptions.containsKey("type")
-                && !subscriptionOptions.containsKey("strategy")
-                && streamOptions.keySet().stream()
-                        .noneMatch(List.of("key", "partitions")::contains)) {
+        boolean typed =
+                subscriptionOptions.containsKey("type")
+                        || subscriptionOptions.containsKey("strategy");
+        // A new stream differs from the group only where the request says so.
+        if (disorder != null && covering.isPresent() && !typed) {
             throw StreamException.conflict(disorder + "; give a type to accept that");
         }
         return new Outcome(

@@ -1,6 +1,5 @@
 package io.rotamq.server.stream;
 
-import io.helidon.http.Status;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -16,6 +15,8 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.OptionalPaging;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.lint.DeadLetterProblems;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,12 +56,12 @@ public final class StreamRoutes implements ApiModule {
         on("GET", STREAM + "/messages", this::read);
         on("GET", STREAM + "/search", this::search);
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
-        on("POST", SUBSCRIPTIONS, r -> view(name(r), streams.subscribe(name(r), body(r))));
+        on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
         on(
                 "PATCH",
                 SUBSCRIPTION,
-                r -> view(name(r), streams.updateSubscription(name(r), group(r), body(r))));
+                r -> saved(name(r), streams.updateSubscription(name(r), group(r), body(r))));
         on("DELETE", SUBSCRIPTION, this::unsubscribe);
         on(
                 "POST",
@@ -103,17 +104,8 @@ public final class StreamRoutes implements ApiModule {
         try {
             return action.answer(request);
         } catch (StreamException e) {
-            throw new ApiException(status(e.kind()).code(), e.getMessage());
+            throw Refusals.of(e);
         }
-    }
-
-    private static Status status(StreamException.Kind kind) {
-        return switch (kind) {
-            case INVALID -> Status.BAD_REQUEST_400;
-            case NOT_FOUND -> Status.NOT_FOUND_404;
-            case CONFLICT -> Status.CONFLICT_409;
-            case UNAVAILABLE -> Status.SERVICE_UNAVAILABLE_503;
-        };
     }
 
     private Map<String, Object> view(StreamStatus stream) {
@@ -140,6 +132,15 @@ public final class StreamRoutes implements ApiModule {
         Map<String, Object> view = StreamViews.of(subscription);
         view.put("dead-letters", letters.of(group));
         view.put("declared-in-file", streams.isInFile(stream, group));
+        return view;
+    }
+
+    private Map<String, Object> saved(String stream, SubscriptionStatus subscription) {
+        Map<String, Object> view = view(stream, subscription);
+        List<String> warnings = DeadLetterProblems.warnings(subscription.definition().policy());
+        if (!warnings.isEmpty()) {
+            view.put("warnings", warnings);
+        }
         return view;
     }
 

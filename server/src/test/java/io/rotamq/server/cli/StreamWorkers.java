@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +28,10 @@ import java.util.function.Predicate;
 final class StreamWorkers implements AutoCloseable {
     final List<Seen> seen = new ArrayList<>();
     final Set<String> acknowledged = new HashSet<>();
+
+    /** The size of {@link #seen}, for other threads. */
+    final AtomicInteger received = new AtomicInteger();
+
     private final List<Worker> workers = new ArrayList<>();
     private final Map<String, Integer> nextOfKey = new HashMap<>();
     private final String group;
@@ -96,6 +101,7 @@ final class StreamWorkers implements AutoCloseable {
                 Seen next = new Seen(id, packet);
                 check(next);
                 seen.add(next);
+                received.incrementAndGet();
                 got.add(next);
                 held.add(next);
             }

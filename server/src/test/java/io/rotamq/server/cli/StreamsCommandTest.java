@@ -106,6 +106,13 @@ class StreamsCommandTest {
         assertThat(consumer.receive().text()).isEqualTo("first");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupBecomesDurableUnderTraffic(boolean streamExists) {
+        new ConversionUnderTraffic(operator, _ -> broker.port(), "moved-" + streamExists)
+                .run(streamExists);
+    }
+
     @Test
     void takesEverydayTimesAndNamesTheZone() throws Exception {
         operator.streams("create timed --topic timed");

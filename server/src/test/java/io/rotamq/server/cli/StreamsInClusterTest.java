@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -222,6 +224,33 @@ class StreamsInClusterTest {
         }
         workers.awaitAcknowledged(3);
         assertThat(status(0).path("messages").asInt()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupBecomesDurableUnderTraffic(boolean streamExists) {
+        new ConversionUnderTraffic(nodes.operator(1), nodes::port, name).run(streamExists);
+    }
+
+    @Test
+    void messagesAreFoundAndDeadLettersDecidedAtAnyNode() throws Exception {
+        declare("shared", 3, " --on-reject dead_letter --dead-letter-topic dead/" + name);
+        join("a", 2, 10).reaction = _ -> Reaction.REJECT;
+        publish(2, keys(6));
+        workers.await(() -> subscription(0).path("dead-letters").asInt() == 12);
+
+        for (int node : range(0, 3)) {
+            StreamOperator operator = nodes.operator(node);
+            String letters = "/" + name + "/subscriptions/g/dead-letters";
+            String id = operator.http("GET", letters, "").json().at("/items/0/id").asString();
+            operator.http("POST", letters + "/discard", "{'ids':['" + id + "']}");
+
+            assertThat(subscription((node + 1) % 3).path("dead-letters").asInt())
+                    .isEqualTo(11 - node);
+            assertThat(operator.streams("find " + name + " --from 1h")).contains("Found 12 in 12");
+            assertThat(operator.streams("find " + name + " --key k4"))
+                    .contains("k4:0", "k4:1", "Found 2");
+        }
     }
 
     @Test

@@ -130,10 +130,12 @@ final class RunningStreams {
         }
         Map<Long, ClusterSubscription> added = new LinkedHashMap<>();
         Map<String, GroupBinding> bindings = new LinkedHashMap<>();
+        List<GroupBinding> live = new ArrayList<>();
         for (SubscriptionDefinition each : before.missing(record.stream())) {
             GroupBinding binding = new GroupBinding(streams.host(), each.group(), stream.loop);
             bindings.put(each.group().toString(), binding);
             if (Cutover.of(cutover, each) != null) {
+                live.add(binding);
                 binding.expectForwarded();
             }
             added.put(each.id(), new ClusterSubscription(each, stream.peers, binding, stream.loop));
@@ -143,6 +145,7 @@ final class RunningStreams {
         stream.post(() -> stream.update(record.stream(), added, cutover, then));
         bindings.forEach(streams.host().routes().sources()::bind);
         bindings.values().forEach(GroupBinding::membersChanged);
+        live.forEach(GroupBinding::keepBacklog);
         if (cutover != null) {
             stream.post(() -> stream.cutovers.start(cutover));
         }

@@ -1,0 +1,110 @@
+package io.rotamq.core.stream;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.strategy.Window;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A member that keeps a group from ending while it finishes the backlog from before it became
+ * durable. Without it, that backlog would be dropped when the last worker leaves. Owned by the
+ * stream's shard.
+ */
+final class BacklogPlaceholder {
+    private static final long CHECK_MILLIS = 200;
+
+    private final StreamHost host;
+    private final EventLoop loop;
+    private final BooleanSupplier draining;
+    private final Member member;
+
+    private BacklogPlaceholder(
+            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
+        this.host = host;
+        this.loop = loop;
+        this.draining = draining;
+        this.member =
+                host.routes()
+                        .admit(
+                                group,
+                                new NoSession(new Window()),
+                                Grant.of(1, false, false, 0, 0),
+                                KeyFilter.of(List.of()),
+                                added -> added.group().members().admit(added, Roster.ELSEWHERE));
+    }
+
+    /**
+     * Joins the group until it has drained, or is no longer durable. Any thread, once it is bound.
+     */
+    static void join(
+            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
+        loop.execute(new BacklogPlaceholder(host, group, loop, draining)::check);
+    }
+
+    private void check() {
+        if (isNeeded()) {
+            loop.schedule(loop.now() + CHECK_MILLIS, this::check);
+        } else {
+            // A member that has just left may be returning its deliveries.
+            host.afterEachShard(loop, this::leave);
+        }
+    }
+
+    private void leave() {
+        if (isNeeded()) {
+            check();
+        } else if (host.routes().leave(member)) {
+            host.groupEnded(member.group());
+        }
+    }
+
+    private boolean isNeeded() {
+        return host.routes().sources().feeds(member.group().toString())
+                && (draining.getAsBoolean() || member.group().pending() > 0);
+    }
+
+    /** Never chosen: its window stays closed and nothing can be queued for it. */
+    private record NoSession(Window window) implements Recipient {
+        @Override
+        public String clientId() {
+            return "";
+        }
+
+        @Override
+        public int shard() {
+            return -1;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return false;
+        }
+
+        @Override
+        public boolean isPlaceholder() {
+            return true;
+        }
+
+        @Override
+        public boolean isOnline() {
+            return false;
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return false;
+        }
+
+        @Override
+        public boolean fits(Message message, Grant grant) {
+            return true;
+        }
+    }
+}

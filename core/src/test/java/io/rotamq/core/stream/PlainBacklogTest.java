@@ -1,0 +1,100 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a plain group still holds when it becomes durable, standalone and in a cluster. */
+class PlainBacklogTest {
+    private static StreamWorld world(boolean cluster) {
+        StreamWorld world = cluster ? new StreamCluster() : new StreamWorld();
+        GroupSettings base = GroupSettings.DEFAULTS;
+        GroupSettings settings =
+                new GroupSettings(
+                        "test",
+                        GroupSettings.Choice.of(GroupSettings.StrategyName.KEY_SHARED),
+                        base.offlineMembers(),
+                        base.backlog(),
+                        100);
+        nodes(world).forEach(each -> each.regroup((_, _) -> settings));
+        return world;
+    }
+
+    private static List<Node> nodes(StreamWorld world) {
+        return world instanceof StreamCluster cluster
+                ? cluster.instances.values().stream().map(each -> each.core).toList()
+                : List.of(world.node);
+    }
+
+    private static List<String> groups(StreamWorld world) {
+        List<String> names = new ArrayList<>();
+        nodes(world).forEach(each -> each.forEachGroup(group -> names.add(group.toString())));
+        return names;
+    }
+
+    private static StreamClient convertWithBacklog(StreamWorld world) {
+        StreamClient worker = world.consumer("first", 3);
+        world.pass(1_000);
+        world.publish(10, "k");
+        world.declare(SubscriptionType.KEY_SHARED, 2, DeliveryPolicy.DEFAULTS);
+        world.publish(5, "k");
+        return worker;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outlastsItsLastMemberAndComesFirst(boolean cluster) {
+        StreamWorld world = world(cluster);
+        convertWithBacklog(world).kill();
+        world.pass(40_000);
+
+        StreamClient next = world.worker("next");
+        world.pass(2_000);
+
+        assertThat(next.seen)
+                .extracting(StreamClient.Seen::sequence)
+                .isEqualTo(IntStream.range(0, 15).boxed().toList());
+        next.kill();
+        world.pass(1_000);
+        assertThat(groups(world)).as("the group ends as any other").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endsIfTheSubscriptionIsDeletedWithoutMembers(boolean cluster) {
+        StreamWorld world = world(cluster);
+        convertWithBacklog(world).kill();
+
+        world.change(catalog -> catalog.without(StreamWorld.STREAM));
+        world.pass(1_000);
+
+        assertThat(groups(world)).isEmpty();
+    }
+
+    @Test
+    void theStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
+        StreamWorld world = new StreamWorld();
+        StreamClient worker = world.consumer("slow", 10);
+        world.publish(4, "k");
+        world.declare(SubscriptionType.SHARED, 1, DeliveryPolicy.DEFAULTS);
+        world.publish(1, "k");
+
+        for (int i = 0; i < 4; i++) {
+            world.pass(20_000);
+            assertThat(worker.seen).hasSize(4);
+            worker.answer(worker.unanswered.getFirst(), true);
+        }
+
+        world.pass(500);
+        assertThat(worker.seen).hasSize(5);
+    }
+}

@@ -1,0 +1,139 @@
+package io.rotamq.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.testkit.RawClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** Which stream and which options a plain group gets when it becomes durable. */
+class MakeDurableTest {
+    private static ApiBroker api;
+    private static int groups;
+
+    private final String name = "g" + groups++;
+    private final String path = "/group/make-durable?share=" + name;
+
+    @BeforeAll
+    static void start(@TempDir Path data) {
+        api = new ApiBroker("storage.enabled=true", "node.data=" + data);
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    private RawClient plain(String options) {
+        RawClient worker = api.worker(name, "$share/%s/%<s/+".formatted(name));
+        api.call("PATCH", "/group?share=" + name, "{" + options + "}");
+        return worker;
+    }
+
+    private String refusal(String body) {
+        HttpResponse<String> response = api.send("POST", Route.API + path, body);
+        assertThat(response.statusCode()).as(response.body()).isIn(400, 409);
+        return response.body();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "least_inflight, shared, client-id",
+        "sticky, key_shared, client-id",
+        "hash_topic, key_shared, topic",
+        "key_shared, key_shared, topic-level:2",
+        "failover, failover, client-id",
+        "exclusive, exclusive, client-id"
+    })
+    void theStrategyBecomesTheEquivalentTypeAndKey(String strategy, String type, String key) {
+        RawClient worker =
+                plain(
+                        "'strategy':'"
+                                + strategy
+                                + "'"
+                                + (strategy.equals("key_shared") ? ",'key':'topic-level:2'" : ""));
+
+        api.call("POST", path, "{}");
+        api.client(name + "-device").publish(name + "/a", "job", 1);
+
+        JsonNode stream = api.get("/streams/" + name);
+        assertThat(stream.path("key").asString()).isEqualTo(key);
+        assertThat(stream.at("/subscriptions/0/type").asString()).isEqualTo(type);
+        assertThat(worker.receive().properties().users())
+                .anyMatch(each -> each.value().equals(name));
+        assertThat(refusal("{}")).contains("durable already");
+    }
+
+    @Test
+    void keepsTheOptionsThatTheRequestDoesNotName() {
+        String options =
+                "'ack-timeout':'7s','max-retry-delay':'8s','retry-delay':'9ms','on-reject':'redeliver','max-inflight':4,'dead-letter-topic':'dead/"
+                        + name
+                        + "'";
+        plain(options + ",'max-attempts':3");
+
+        api.call(
+                "POST",
+                path,
+                "{'stream':'named','partitions':2,'max-attempts':5,'retention':{'max-age':'1h'}}");
+
+        JsonNode stream = api.get("/streams/named");
+        JsonNode expected =
+                ApiBroker.json(("{" + options + ",'max-attempts':5}").replace('\'', '"'));
+        expected.propertyNames()
+                .forEach(
+                        key ->
+                                assertThat(stream.at("/subscriptions/0/" + key))
+                                        .as(key)
+                                        .isEqualTo(expected.path(key)));
+        assertThat(stream.path("partitions").asInt()).isEqualTo(2);
+        assertThat(stream.at("/retention/max-age").asString()).isEqualTo("1h");
+    }
+
+    @Test
+    void aDryRunChangesNothingAndWarnsOfUnlimitedRetention() {
+        plain("'max-attempts':1");
+
+        JsonNode plan = api.call("POST", path, "{'dry-run':true}");
+
+        assertThat(plan.path("warnings").toString()).contains("--max-age");
+        assertThat(api.status("GET", "/streams/" + name)).isEqualTo(404);
+    }
+
+    @Test
+    void aStreamThatWouldLoseTheOrderIsUsedOnlyIfATypeIsGiven() {
+        api.call("POST", "/streams", "{'name':'%s','topics':['%<s/#']}".formatted(name));
+        plain("'strategy':'hash_topic'");
+
+        assertThat(refusal("{}")).contains("keeps order by topic", "by client-id");
+        assertThat(refusal("{'key':'topic'}")).contains("captures these topics already");
+        assertThat(refusal("{'stream':'other'}")).contains("a topic belongs to one stream");
+        assertThat(api.call("POST", path, "{'type':'shared'}").path("stream-created").asBoolean())
+                .isFalse();
+    }
+
+    @Test
+    void aKeyThatOnlyRepeatsTheStreamsDoesNotAcceptALostOrder() {
+        api.call("POST", "/streams", "{'name':'%s','topics':['%<s/#']}".formatted(name));
+        plain("'strategy':'hash_topic'");
+
+        assertThat(refusal("{'partitions':1,'key':'client-id'}")).contains("keeps order by topic");
+    }
+
+    @Test
+    void refusesAnOverlappingStreamAndBadOptions() {
+        api.call("POST", "/streams", "{'name':'%s','topics':['%<s/a']}".formatted(name));
+        plain("'max-attempts':1");
+
+        assertThat(refusal("{}")).contains("overlaps");
+        assertThat(refusal("{'start':'latest'}")).contains("goes on where it is");
+        assertThat(refusal("{'max-atempts':1}")).contains("max-attempts");
+    }
+}
