@@ -103,7 +103,10 @@ public final class GroupDirectory {
 
     /** What the rules give the group. */
     GroupSettings settings(GroupName name) {
-        return sharing.rules().settingsOf(name.share(), name.filter());
+        Group group = find(name);
+        return group != null
+                ? group.settings()
+                : sharing.rules().settingsOf(name.share(), name.filter());
     }
 
     /** The groups that have a session or are durable. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,58 @@ class ClusterApiTest {
                     () ->
                             assertThat(a.get("/group?share=g").at("/scale/job-seconds").isNumber())
                                     .isTrue());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void everyNodeShowsTheWholeOfADurableGroup(@TempDir Path directory) {
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                ApiBroker a =
+                        node(
+                                etcd,
+                                "a",
+                                "storage.enabled=true",
+                                "node.data=" + directory.resolve("a"));
+                ApiBroker b =
+                        node(
+                                etcd,
+                                "b",
+                                "storage.enabled=true",
+                                "node.data=" + directory.resolve("b"))) {
+            a.awaitValue("/cluster", "/nodes/1/node", "b");
+            RawClient worker = b.worker("w", "$share/g/t/+");
+            a.awaitValue("/groups", "/items/0/connected", 1);
+            a.call(
+                    "POST",
+                    "/group/make-durable?share=g",
+                    "{'partitions':4,'key':'topic','type':'key_shared'}");
+            b.awaitValue("/group?share=g", "/durable", true);
+            a.awaitValue("/group?share=g", "/cursors/3/partition", 3);
+            RawClient publisher = a.client("publisher");
+            IntStream.range(0, 20).forEach(i -> publisher.publish("t/" + i % 5, "x", 1));
+            worker.delivery();
+
+            for (ApiBroker node : List.of(a, b)) {
+                node.awaitValue("/groups", "/items/0/waiting/messages", 20);
+                node.awaitValue("/group?share=g", "/scale/useful-workers", 5);
+                node.awaitValue("/group?share=g", "/members/0/in-flight", 1);
+                node.awaitValue("/group?share=g", "/jobs/0/client-id", "w");
+            }
+            assertThat(
+                            Stream.of(a, b)
+                                    .flatMap(
+                                            node -> node.send("GET", "/metrics", "").body().lines())
+                                    .filter(
+                                            line ->
+                                                    line.startsWith(
+                                                            "rotamq_share_group_backlog_messages{"))
+                                    .mapToDouble(
+                                            line ->
+                                                    Double.parseDouble(
+                                                            line.substring(line.lastIndexOf(' '))))
+                                    .sum())
+                    .isEqualTo(20);
         }
     }
 
