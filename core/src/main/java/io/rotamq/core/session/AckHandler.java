@@ -19,7 +19,7 @@ public final class AckHandler {
     private AckHandler() {}
 
     public static void puback(Session session, int packetId, ReasonCode reasonCode) {
-        SessionChange.Finished finished = SessionCommands.puback(session.state(), packetId);
+        InflightDelivery finished = SessionCommands.puback(session.state(), packetId);
         if (finished == null) {
             unmatched(session, "PUBACK", packetId);
         } else {
@@ -38,7 +38,7 @@ public final class AckHandler {
                 session.state().execute(received);
                 sender.sendPubrel(to, received.delivery());
             }
-            case SessionChange.Finished refused -> finish(session, refused, reasonCode);
+            case SessionChange.Finished refused -> finish(session, refused.delivery(), reasonCode);
             case null, default -> {
                 boolean late = unmatched(session, "PUBREC", packetId);
                 // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
@@ -54,7 +54,7 @@ public final class AckHandler {
     }
 
     public static void pubcomp(Session session, int packetId) {
-        SessionChange.Finished finished = SessionCommands.pubcomp(session.state(), packetId);
+        InflightDelivery finished = SessionCommands.pubcomp(session.state(), packetId);
         if (finished == null) {
             unmatched(session, "PUBCOMP", packetId);
         } else {
@@ -83,15 +83,17 @@ public final class AckHandler {
         return false;
     }
 
-    private static void finish(
-            Session session, SessionChange.Finished finished, ReasonCode reasonCode) {
+    private static void finish(Session session, InflightDelivery delivery, ReasonCode reasonCode) {
         Outbox outbox = session.outbox;
-        InflightDelivery delivery = finished.delivery();
+
         measure(session, delivery, reasonCode);
         boolean returned =
                 reasonCode.isError() && outbox.failures.rejected(delivery, outbox.unfinished);
-        if (!returned) {
-            session.state().execute(finished);
+        if (!returned && delivery.ref == null) {
+            session.state().apply(SessionChange.Unstored.FINISHED, delivery);
+        } else if (!returned) {
+            session.state()
+                    .execute(new SessionChange.Finished(delivery, SessionChange.Disposition.DONE));
         }
         if (delivery.listener == null) {
             count(session, delivery, reasonCode, returned);

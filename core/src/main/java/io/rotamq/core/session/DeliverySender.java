@@ -161,7 +161,7 @@ final class DeliverySender {
         InflightDelivery delivery =
                 new InflightDelivery(
                         message, grant, member, keyLock, null, inflight.nextId(), false);
-        state.execute(new SessionChange.Sent(delivery, null, false));
+        state.apply(SessionChange.Unstored.SENT, delivery);
         transmitWhenCommitted(to, delivery);
         return true;
     }

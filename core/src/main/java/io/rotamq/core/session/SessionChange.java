@@ -154,6 +154,24 @@ sealed interface SessionChange {
         }
     }
 
+    /**
+     * {@link Sent} and {@link Finished} for a delivery that is not stored. It has no records, and
+     * these are constants so that the usual delivery allocates no change.
+     */
+    enum Unstored {
+        SENT,
+        FINISHED;
+
+        void apply(SessionState state, InflightDelivery delivery) {
+            assert delivery.ref == null : "a stored delivery needs its records written";
+            if (this == SENT) {
+                state.inflight.add(delivery);
+            } else {
+                state.inflight.remove(delivery);
+            }
+        }
+    }
+
     /** PUBREC was received: the client has the message. */
     record PubrecReceived(InflightDelivery delivery) implements SessionChange {
         @Override

@@ -103,12 +103,10 @@ final class SessionCommands {
         return new SessionChange.Sent(delivery, before, fromQueue);
     }
 
-    /**
-     * Like {@link #pubrec} and {@link #pubcomp}, returns null if no delivery awaits this packet.
-     */
-    static SessionChange.@Nullable Finished puback(SessionState state, int packetId) {
+    /** The delivery that a PUBACK completes. Like the next two, null if none awaits the packet. */
+    static @Nullable InflightDelivery puback(SessionState state, int packetId) {
         InflightDelivery delivery = state.inflight.get(packetId);
-        return finish(delivery != null && delivery.qos == 1 ? delivery : null);
+        return delivery != null && delivery.qos == 1 ? delivery : null;
     }
 
     /** A negative acknowledgement discards the message, for the group too [MQTT-4.8.2-6]. */
@@ -118,21 +116,16 @@ final class SessionCommands {
             return null;
         }
         if (code.isError() && delivery.stage == InflightDelivery.Stage.PUBLISHED) {
-            return finish(delivery);
+            return new SessionChange.Finished(delivery, Disposition.DONE);
         }
         return new SessionChange.PubrecReceived(delivery);
     }
 
-    static SessionChange.@Nullable Finished pubcomp(SessionState state, int packetId) {
+    static @Nullable InflightDelivery pubcomp(SessionState state, int packetId) {
         InflightDelivery delivery = state.inflight.get(packetId);
-        return finish(
-                delivery != null && delivery.stage == InflightDelivery.Stage.RELEASED
-                        ? delivery
-                        : null);
-    }
-
-    private static SessionChange.@Nullable Finished finish(@Nullable InflightDelivery delivery) {
-        return delivery == null ? null : new SessionChange.Finished(delivery, Disposition.DONE);
+        return delivery != null && delivery.stage == InflightDelivery.Stage.RELEASED
+                ? delivery
+                : null;
     }
 
     /** Removes the matching deliveries from the send queue, and replies with them in order. */

@@ -72,6 +72,10 @@ public final class SessionState {
         change.apply(this);
     }
 
+    void apply(SessionChange.Unstored change, InflightDelivery delivery) {
+        change.apply(this, delivery);
+    }
+
     void update(SessionRecord next) {
         SessionRecord before = record;
         record = next;
