@@ -18,6 +18,9 @@ import io.rotamq.core.port.Operation;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.presence.PresenceDirectory;
+import io.rotamq.core.presence.PresenceSweeper;
+import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.SysTopics;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
@@ -30,7 +33,9 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +140,24 @@ public final class Node {
                         backlogRecovery,
                         targets)
                 .run(progress);
+    }
+
+    /**
+     * Switches presence events on, before the shards run. Internal.
+     *
+     * @param ports the port of a listener, by its name
+     */
+    public PresenceSweeper enablePresence(ToIntFunction<String> ports) {
+        PresenceDirectory directory =
+                cluster == null
+                        ? PresenceDirectory.standalone(
+                                shared.ports().store(), shared.ports().clock(), ports)
+                        : cluster.watchPresence(ports);
+        for (Shard shard : shards) {
+            shard.lifecycle()
+                    .presence(new ShardPresence(shard.loop(), shard.pipeline(), directory));
+        }
+        return new PresenceSweeper(Objects.requireNonNull(shards[0].lifecycle().presence()));
     }
 
     /** Joins the cluster, if configured; after {@link #recover}, once the shards run. */

@@ -1,7 +1,6 @@
 package io.rotamq.server;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.Shard;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Authenticator;
@@ -172,9 +171,7 @@ public final class Broker implements RunningBroker {
             StreamService streams = broker.openStreams(configuration);
             broker.recover();
             PresenceSweeper presence =
-                    configuration.sys().presence()
-                            ? PresenceWiring.enable(node, broker::portOf)
-                            : null;
+                    configuration.sys().presence() ? node.enablePresence(broker::portOf) : null;
             loops.start(node, security.precheck());
             broker.awaitRecoveryTasks();
 

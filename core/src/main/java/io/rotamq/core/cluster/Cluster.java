@@ -13,6 +13,7 @@ import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.presence.PresenceDirectory;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryAnnouncer;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +108,12 @@ public final class Cluster {
         watcher.ruleListener = listener;
     }
 
-    /** Gives presence every entry and change of the registry; before {@link #start}. */
-    public void presenceWatcher(Registry.Watcher presence) {
-        watcher.presence = presence;
+    /** Follows the cluster's presence records; before {@link #start}. */
+    public PresenceDirectory watchPresence(ToIntFunction<String> listenerPorts) {
+        PresenceDirectory directory =
+                new PresenceDirectory(ports.registry(), new ClusterPresence(this), listenerPorts);
+        watcher.presence = directory;
+        return directory;
     }
 
     /** Gives streams every entry and change of the registry; before {@link #start}. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of a standalone node: entries in its store, or only in memory without one. */
-public final class LocalRegistry implements Registry {
+final class LocalRegistry implements Registry {
 
     private static final String PREFIX = "registry/";
     private static final String REVISION = "registry-revision";
@@ -22,7 +22,7 @@ public final class LocalRegistry implements Registry {
     private @Nullable Watcher watcher;
 
     /** Reads the store, so no shard calls it. */
-    public LocalRegistry(@Nullable Store store) {
+    LocalRegistry(@Nullable Store store) {
         this.store = store;
         if (store != null) {
             store.forEach(Store.Kind.META, (key, value) -> restore(new String(key, UTF_8), value));

@@ -1,5 +1,7 @@
 package io.rotamq.core.presence;
 
+import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.Store;
 import io.rotamq.core.presence.PresenceRecord.Holder;
 import io.rotamq.core.registry.Registry;
 import java.util.HashSet;
@@ -43,6 +45,33 @@ public final class PresenceDirectory implements Registry.Watcher {
 
         /** Whether this node is the first to look after a dead process's record of that client. */
         boolean isResponsibleFor(String clientId);
+    }
+
+    private record Standalone(long incarnation) implements Nodes {
+        @Override
+        public String self() {
+            return "rotamq";
+        }
+
+        @Override
+        public boolean isAlive(String node, long other) {
+            return false;
+        }
+
+        @Override
+        public boolean isResponsibleFor(String clientId) {
+            return true;
+        }
+    }
+
+    /** For a node that is in no cluster. Reads the store, so no shard calls it. */
+    public static PresenceDirectory standalone(
+            @Nullable Store store, Clock clock, ToIntFunction<String> ports) {
+        Registry registry = new LocalRegistry(store);
+        PresenceDirectory directory =
+                new PresenceDirectory(registry, new Standalone(clock.wallMillis()), ports);
+        registry.watch(directory);
+        return directory;
     }
 
     public PresenceDirectory(Registry registry, Nodes nodes, ToIntFunction<String> ports) {

@@ -14,6 +14,7 @@ import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,7 @@ public final class SourceDeliveries {
         InflightDelivery delivery =
                 new InflightDelivery(queued, null, state.inflight.nextId(), false);
         delivery.listener = listener;
-        state.execute(new SessionChange.Sent(delivery, null, false));
+        state.apply(SessionChange.Unstored.SENT, delivery);
         sender.transmit(to, delivery, false);
     }
 
@@ -83,6 +84,13 @@ public final class SourceDeliveries {
             }
         }
         return false;
+    }
+
+    /** Ends a membership, and the connection so that the client notices. */
+    public void expel(SubscriptionFilter group, String reason) {
+        if (session.isOnline() && session.subscriptionEditor().unsubscribe(group)) {
+            port.disconnect(session, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, reason);
+        }
     }
 
     /** The jobs of the connection of that epoch; null if it has ended. */

@@ -7,4 +7,7 @@ public interface GroupSource {
 
     /** A member that could take nothing can take a message again. */
     void creditAvailable();
+
+    /** It no longer feeds the group. */
+    default void unbound() {}
 }

@@ -15,8 +15,11 @@ public final class GroupSources {
     }
 
     public void unbind(String group) {
-        sources.remove(group);
+        GroupSource source = sources.remove(group);
         epoch.incrementAndGet();
+        if (source != null) {
+            source.unbound();
+        }
     }
 
     /** Rises after every change. */

@@ -99,6 +99,24 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         wake();
     }
 
+    /** A plain group would take the PUBACK of an explicit member for the end of its job. */
+    @Override
+    public void unbound() {
+        for (Member member : connectedMembers(host, filter)) {
+            if (rules.explicit() || member.grant().explicitSettlement()) {
+                Session session = (Session) member.recipient();
+                host.loop(session.shard())
+                        .execute(
+                                () ->
+                                        session.sourceDeliveries()
+                                                .expel(
+                                                        filter,
+                                                        "the group is no longer durable, so it has"
+                                                                + " no explicit settlement"));
+            }
+        }
+    }
+
     @Override
     public void creditAvailable() {
         wake();

@@ -3,7 +3,6 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.SimNetwork;
@@ -84,8 +83,7 @@ class StreamCluster extends StreamWorld {
                             Runnable::run,
                             1 << 20);
             core.recover(Store.Progress.NONE);
-            PresenceSweeper presence =
-                    hasPresence() ? PresenceWiring.enable(core, _ -> 1883) : null;
+            PresenceSweeper presence = hasPresence() ? core.enablePresence(_ -> 1883) : null;
             core.joinCluster();
             streams.join(
                     Callback.of(

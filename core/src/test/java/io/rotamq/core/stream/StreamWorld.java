@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.PresenceWiring;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -114,7 +113,7 @@ class StreamWorld {
                                 }));
         started.recover(Store.Progress.NONE);
         if (hasPresence()) {
-            PresenceWiring.enable(started, _ -> 1883).start();
+            started.enablePresence(_ -> 1883).start();
         }
         return started;
     }

@@ -28,6 +28,7 @@ public final class TrialBrokers implements AutoCloseable {
     private final List<TestBroker> survivors = new ArrayList<>();
     private final List<Admin> admins = new ArrayList<>();
     private final EtcdProcess etcd;
+    private final List<String> common = new ArrayList<>();
     private final int lastPort = FreePort.take();
     private BrokerProcess last;
 
@@ -43,11 +44,12 @@ public final class TrialBrokers implements AutoCloseable {
         return brokers;
     }
 
-    public static TrialBrokers cluster(Path directory) throws IOException {
+    public static TrialBrokers cluster(Path directory, String... settings) throws IOException {
         TrialBrokers brokers =
                 new TrialBrokers(
                         directory,
                         EtcdProcess.start(Files.createDirectories(directory.resolve("etcd"))));
+        brokers.common.addAll(List.of(settings));
         boolean started = false;
         try {
             brokers.add("n0", brokers.member("n0"));
@@ -170,7 +172,8 @@ public final class TrialBrokers implements AutoCloseable {
     }
 
     private List<String> member(String name) {
-        return List.of(
+        return Commands.of(
+                common,
                 "cluster.enabled=true",
                 "cluster.node=" + name,
                 "cluster.link.port=0",
