@@ -9,6 +9,7 @@ import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.link.MessageIds;
 import io.rotamq.core.memory.MemoryReclaimer;
 import io.rotamq.core.migration.MigrationRouter;
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -47,6 +48,12 @@ public final class Node {
     /** A route stores its shards as the bits of a {@code long}. */
     public static final int MAXIMUM_SHARDS = 64;
 
+    /**
+     * The {@linkplain io.rotamq.core.registry.NodeRecord#featureLevel feature level} that added
+     * paging.
+     */
+    private static final int PAGING_LEVEL = 1;
+
     private final SharedState shared;
     private final NodePort port;
     private final MemoryReclaimer reclaimer;
@@ -84,6 +91,7 @@ public final class Node {
         this.cluster = clusterPorts == null ? null : new Cluster(clusterPorts, port);
         if (cluster != null) {
             shared.routes().announceTo(cluster.announcer());
+            checkPagingSupport();
         }
         this.streams = new Streams(port, seed);
         for (int i = 0; i < shards.length; i++) {
@@ -300,6 +308,23 @@ public final class Node {
     /** Bytes of the messages in queues and backlogs. */
     public long memoryUsed() {
         return shared.memory().used();
+    }
+
+    /** The disk space of queues and backlogs. */
+    public PageBudget pageBudget() {
+        return shared.pages();
+    }
+
+    /**
+     * Lets queues begin to page only while no node is of a release that could not take them over.
+     */
+    void checkPagingSupport() {
+        if (cluster != null) {
+            shared.pages()
+                    .understoodByAll(
+                            cluster.membership().isComplete()
+                                    && cluster.nodesBelow(PAGING_LEVEL).isEmpty());
+        }
     }
 
     /** Bytes of all sessions, excluding their messages. */

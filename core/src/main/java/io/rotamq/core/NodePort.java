@@ -7,12 +7,12 @@ import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Routes the calls of node-wide components (cluster, streams, recovery, rules) to the shard that
@@ -77,13 +77,9 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
     }
 
     @Override
-    public void enqueue(Group group, BacklogEntry next) {
-        shards[group.owner()].post(new Task.Enqueue(group, next.message(), next.ref()));
-    }
-
-    @Override
-    public void requeue(Group group, List<BacklogEntry> messages) {
-        shards[group.owner()].post(new Task.Requeue(group, messages));
+    public void post(Group group, Consumer<GroupOwner> task) {
+        Shard owner = shards[group.owner()];
+        owner.execute(() -> task.accept(owner.groupOwner()));
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.memory.ShardQueues;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.migration.SessionSnapshots;
+import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
@@ -100,12 +101,13 @@ public final class Shard {
         this.mailbox = new Mailbox(ports.waker(), index);
         this.port = new ShardPort(this, node, waiting);
         this.publishPort = new ShardPublishPort(this, node);
-        this.storage = new ShardStorage(openMessageStore(ports.store()));
+        this.storage = new ShardStorage(openMessageStore(ports.store(), seed));
         this.clusterShard = cluster == null ? null : cluster.attach(port);
         boolean merge = shared.settings().protocol().mergeOverlaps();
         this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, shared.memory(), seed + index);
-        this.groups = new GroupOwner(port, dispatcher, meter, shared.memory());
+        this.groups =
+                new GroupOwner(port, dispatcher, meter, shared.memory(), storage.messageStore());
         this.sequence = new MessageSequence(index, node.messageIds(index));
         this.retained =
                 new RetainedWriter(
@@ -124,14 +126,18 @@ public final class Shard {
         this.connections = newConnections(ports);
     }
 
-    private @Nullable MessageStore openMessageStore(@Nullable Store store) {
-        return store == null
-                ? null
-                : new MessageStore(
-                        new Journal(store, new JournalHost(), meter.latencies()),
-                        shared.ids(),
-                        clock,
-                        publishPort::committed);
+    private @Nullable MessageStore openMessageStore(@Nullable Store store, long seed) {
+        if (store == null) {
+            return null;
+        }
+        Cluster cluster = node.cluster();
+        long salt = cluster == null ? seed : seed + cluster.ports().node().hashCode();
+        Journal journal = new Journal(store, new JournalHost(), meter.latencies());
+        Pager.Context context =
+                new Pager.Context(
+                        index, clock, meter, this::execute, () -> sequence().nextIdentity(1), salt);
+        Pager pager = new Pager(context, journal, store, shared.ids(), shared.pages());
+        return new MessageStore(journal, shared.ids(), clock, pager, publishPort::committed);
     }
 
     private PublishPipeline newPipeline(Dispatcher dispatcher) {
@@ -228,8 +234,10 @@ public final class Shard {
             nextMaintenance = now + MAINTENANCE_MILLIS;
             groups.tick();
             waiting.purge(now);
+            storage.tick();
             if (index == 0) {
                 node.backlogRecovery().tick(now);
+                node.checkPagingSupport();
                 node.reclaimer().tick();
                 node.tracer().refresh();
                 retained.purge(now);

@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Ports;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memory the budget for messages
  * @param sessionMemory the budget for sessions, excluding their messages
+ * @param pages the budget for queued messages on disk
  * @param directory which shard owns which session
  * @param ids allocates the ids of stored records
  * @param durableShards bit set of the shards that have durable sessions
@@ -27,6 +29,7 @@ record SharedState(
         RetainedStore retained,
         MemoryBudget memory,
         MemoryBudget sessionMemory,
+        PageBudget pages,
         SessionDirectory directory,
         IdGenerator ids,
         AtomicLong durableShards) {
@@ -38,13 +41,15 @@ record SharedState(
             CoreSettings settings, Ports ports, long seed, @Nullable String clusterNode) {
         RetainedVersions versions =
                 clusterNode == null ? null : new RetainedVersions(clusterNode, ports.clock());
+        MemoryBudget memory = new MemoryBudget(settings.limits().memory());
         return new SharedState(
                 settings,
                 ports,
                 new Routes(settings.sharing(), settings.shards(), seed),
                 new RetainedStore(settings.limits(), seed, versions),
-                new MemoryBudget(settings.limits().memory()),
+                memory,
                 new MemoryBudget(settings.sessions().memory()),
+                new PageBudget(settings.paging(), memory),
                 new SessionDirectory(seed),
                 new IdGenerator(),
                 new AtomicLong());

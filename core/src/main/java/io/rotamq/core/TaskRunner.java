@@ -75,6 +75,7 @@ final class TaskRunner implements Mailbox.Reader {
 
     private void committed() {
         waiting.committed();
+        shard.storage().messageCommitted();
         ClusterShard cluster = shard.clusterShard();
         if (cluster != null) {
             cluster.confirmed();

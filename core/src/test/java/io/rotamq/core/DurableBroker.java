@@ -230,6 +230,20 @@ public final class DurableBroker {
                             Publish.NO_PROPERTIES));
         }
 
+        /** At QoS 1, with a Message Expiry Interval in seconds. */
+        public void publishExpiring(String topic, int number, long expiry) {
+            client.receive(
+                    new Publish(
+                            TopicName.of(topic),
+                            String.valueOf(number).getBytes(StandardCharsets.UTF_8),
+                            1,
+                            false,
+                            false,
+                            number,
+                            expiry,
+                            Publish.NO_PROPERTIES));
+        }
+
         public void pubrel(int packetId) {
             client.receive(new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE));
         }

@@ -4,7 +4,9 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.durable.RetainedRecord;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.MemoryStore;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ final class Entries {
     final Map<ExpectedDelivery, DeliveryRecord> delivered = new HashMap<>();
     final Map<ExpectedDelivery, BacklogRecord> waiting = new HashMap<>();
 
+    private final Map<Long, RunRecord.Owner> runs = new HashMap<>();
     private final Simulation simulation;
 
     Entries(Simulation simulation) {
@@ -56,8 +60,41 @@ final class Entries {
                 Kind.MESSAGE, (key, value) -> add(MessageRecord.read(key, value)), Progress.NONE);
         store.forEach(
                 Kind.DELIVERY, (key, value) -> add(DeliveryRecord.read(key, value)), Progress.NONE);
+        store.forEach(Kind.BACKLOG, this::addBacklog);
         store.forEach(
-                Kind.BACKLOG, (key, value) -> add(BacklogRecord.read(key, value)), Progress.NONE);
+                Kind.LOG,
+                (key, value) -> add(PageRecord.read(PageRecord.Position.read(key), value)));
+    }
+
+    private void addBacklog(byte[] key, byte[] value) {
+        if (RunRecord.isKey(key)) {
+            RunRecord run = RunRecord.read(key, value);
+            runs.put(run.id(), run.owner());
+        } else {
+            add(BacklogRecord.read(key, value));
+        }
+    }
+
+    /** A paged message counts as the records that loading it would write. */
+    private void add(PageRecord record) {
+        RunRecord.Owner owner = runs.get(record.position().run());
+        simulation.check(owner != null, "a page of nobody: %s", record);
+        long id = -1L - messages.size();
+        add(new MessageRecord(id, record.content(), 0));
+        DeliveryRecord.Options options = record.options();
+        if (options == null) {
+            add(new BacklogRecord(Objects.requireNonNull(owner).name(), id, false));
+        } else {
+            add(
+                    new DeliveryRecord(
+                            Objects.requireNonNull(owner).session(),
+                            0,
+                            id,
+                            options,
+                            "",
+                            DeliveryRecord.Stage.QUEUED,
+                            0));
+        }
     }
 
     private void add(SessionRecord record) {

@@ -1,6 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.Simulation.Frame;
+import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -56,13 +57,18 @@ final class Machine {
 
     private Node start() {
         CoreSettings settings = simulation.scenario.core();
+        // Only roomy scenarios page: the model predicts overflow for queues in memory.
         CoreSettings present =
                 new CoreSettings(
-                        settings.shards(),
-                        settings.protocol(),
-                        settings.limits(),
-                        settings.sessions(),
-                        new SharingSettings(true, simulation.regimes.rules()));
+                                settings.shards(),
+                                settings.protocol(),
+                                settings.limits(),
+                                settings.sessions(),
+                                new SharingSettings(true, simulation.regimes.rules()))
+                        .with(
+                                settings.sessions().maximumQueued() < 1_000
+                                        ? CoreSettings.Paging.OFF
+                                        : TinyPages.of(simulation.seed));
         Ports ports =
                 new Ports(new Time(), this::wake, Authenticator.ACCEPT_ALL, authorizer, store);
         return new Node(present, ports, simulation.seed);

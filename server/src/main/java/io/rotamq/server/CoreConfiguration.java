@@ -5,6 +5,7 @@ import io.rotamq.core.port.SharingSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.ProtocolSettings;
 import io.rotamq.server.config.settings.SessionSettings;
+import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.config.settings.SubscriptionSettings.Overlap;
 
 /** Maps the configuration to the core's settings. */
@@ -18,7 +19,22 @@ final class CoreConfiguration {
                 limits(configuration),
                 sessions(configuration.sessions()),
                 sharing(configuration.sharing()),
-                tolerance(configuration.mqtt()));
+                tolerance(configuration.mqtt()),
+                CoreSettings.Paging.of(
+                        queueBytes(configuration),
+                        configuration.sessions().fixedLength(),
+                        configuration.sessions().fixedBytes()));
+    }
+
+    /** The data directory exists by now, since the store is open. */
+    private static long queueBytes(Configuration configuration) {
+        StoreSettings storage = configuration.storage();
+        if (!storage.enabled()) {
+            return 0;
+        }
+        return storage.queueBytes() == StoreSettings.QUARTER_OF_DISK
+                ? configuration.node().data().toFile().getTotalSpace() / 4
+                : storage.queueBytes();
     }
 
     private static CoreSettings.Tolerance tolerance(ProtocolSettings mqtt) {

@@ -45,25 +45,44 @@ public record DeliveryRecord(
             boolean retainAsPublished,
             boolean replayed,
             int[] identifiers,
-            long[] generations) {}
+            long[] generations) {
+        void write(Batch batch) {
+            batch.u8(qos | (noLocal ? 4 : 0) | (retainAsPublished ? 8 : 0) | (replayed ? 16 : 0));
+            batch.varint(identifiers.length);
+            for (int identifier : identifiers) {
+                batch.varint(identifier);
+            }
+            batch.varint(generations.length);
+            for (long generation : generations) {
+                batch.varint(generation);
+            }
+        }
+
+        static Options read(RecordReader in) {
+            int flags = in.u8();
+            int[] identifiers = new int[in.count()];
+            for (int i = 0; i < identifiers.length; i++) {
+                identifiers[i] = (int) in.varint();
+            }
+            long[] generations = new long[in.count()];
+            for (int i = 0; i < generations.length; i++) {
+                generations[i] = in.varint();
+            }
+            return new Options(
+                    flags & 3,
+                    (flags & 4) != 0,
+                    (flags & 8) != 0,
+                    (flags & 16) != 0,
+                    identifiers,
+                    generations);
+        }
+    }
 
     @SuppressWarnings("EnumOrdinal") // its order is part of the format
     public void put(Batch batch) {
         batch.put(Kind.DELIVERY).u64(session).u64(sequence).value().u8(VERSION);
         batch.varint(message);
-        batch.u8(
-                options.qos()
-                        | (options.noLocal() ? 4 : 0)
-                        | (options.retainAsPublished() ? 8 : 0)
-                        | (options.replayed() ? 16 : 0));
-        batch.varint(options.identifiers().length);
-        for (int identifier : options.identifiers()) {
-            batch.varint(identifier);
-        }
-        batch.varint(options.generations().length);
-        for (long generation : options.generations()) {
-            batch.varint(generation);
-        }
+        options.write(batch);
         RecordFields.text(batch, group);
         batch.u8(stage.ordinal()).u16(packetId).end();
     }
@@ -78,23 +97,7 @@ public record DeliveryRecord(
         long sequence = name.u64();
         RecordReader in = RecordReader.value(Kind.DELIVERY, value, VERSION);
         long message = in.varint();
-        int flags = in.u8();
-        int[] identifiers = new int[in.count()];
-        for (int i = 0; i < identifiers.length; i++) {
-            identifiers[i] = (int) in.varint();
-        }
-        long[] generations = new long[in.count()];
-        for (int i = 0; i < generations.length; i++) {
-            generations[i] = in.varint();
-        }
-        Options options =
-                new Options(
-                        flags & 3,
-                        (flags & 4) != 0,
-                        (flags & 8) != 0,
-                        (flags & 16) != 0,
-                        identifiers,
-                        generations);
+        Options options = Options.read(in);
         String group = in.text();
         int stage = in.u8();
         if (stage >= STAGES.length) {

@@ -151,6 +151,11 @@ public final class Journal {
         return written;
     }
 
+    /** The size of the batch that is not submitted yet. */
+    public int openBytes() {
+        return open.size();
+    }
+
     /** The position of the latest committed record. */
     public long committed() {
         return committed;

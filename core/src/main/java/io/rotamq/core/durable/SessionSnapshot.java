@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param deliveries in order: those in flight, then the queued ones
  * @param history the messages that the session must not receive again
  * @param messages those that the deliveries refer to, in order of arrival
+ * @param pages null unless the session has paged messages, or this is a batch of them
  */
 public record SessionSnapshot(
         SessionRecord session,
@@ -28,7 +29,8 @@ public record SessionSnapshot(
         List<InboundRecord> inbound,
         List<MessageRecord> messages,
         List<DeliveryRecord> deliveries,
-        History history) {
+        History history,
+        @Nullable PageTransfer pages) {
     /** The session's id within a snapshot. */
     public static final long SESSION = Luggage.SESSION;
 
@@ -40,6 +42,8 @@ public record SessionSnapshot(
 
     /** A separate item: older nodes skip it, but would reject a newer session record. */
     private static final String USER = "user";
+
+    private static final String PAGES = "pages";
 
     /** The item that holds the number of other items. */
     private static final String COUNT = "count";
@@ -53,6 +57,22 @@ public record SessionSnapshot(
      */
     public record History(List<Long> seen, List<Long> highWaterMarks) {
         public static final History NONE = new History(List.of(), List.of());
+    }
+
+    /** Without paged messages. */
+    public SessionSnapshot(
+            SessionRecord session,
+            List<SubscriptionRecord> subscriptions,
+            List<InboundRecord> inbound,
+            List<MessageRecord> messages,
+            List<DeliveryRecord> deliveries,
+            History history) {
+        this(session, subscriptions, inbound, messages, deliveries, history, null);
+    }
+
+    public SessionSnapshot withPages(@Nullable PageTransfer next) {
+        return new SessionSnapshot(
+                session, subscriptions, inbound, messages, deliveries, history, next);
     }
 
     /** Whether it holds only forwarded messages, for a session that the receiver already has. */
@@ -83,6 +103,9 @@ public record SessionSnapshot(
         String username = session.username();
         if (username != null) {
             items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
+        }
+        if (pages != null) {
+            items.add(numbers(PAGES, pages.numbers()));
         }
         items.add(new Item(COUNT, new byte[0], bytes(items.size())));
         return items;
@@ -149,6 +172,7 @@ public record SessionSnapshot(
                         new ArrayList<>(),
                         new History(new ArrayList<>(), new ArrayList<>()));
         Set<String> seen = new HashSet<>();
+        List<Long> pages = new ArrayList<>();
         long expected = -1;
         String username = null;
         for (Item item : items) {
@@ -169,6 +193,7 @@ public record SessionSnapshot(
                 case COUNT -> expected = number(value);
                 case SEEN -> readNumbers(value, snapshot.history.seen());
                 case HIGH_WATER_MARKS -> readNumbers(value, snapshot.history.highWaterMarks());
+                case PAGES -> readNumbers(value, pages);
                 default -> {}
             }
         }
@@ -179,16 +204,15 @@ public record SessionSnapshot(
             throw new StoreException(
                     "a session snapshot has " + sessions.size() + " session records");
         }
-        snapshot.subscriptions.sort(Comparator.comparingLong(SubscriptionRecord::since));
-        snapshot.messages.sort(Comparator.comparingLong(record -> record.content().arrival()));
-        snapshot.deliveries.sort(Comparator.comparingLong(DeliveryRecord::sequence));
+        return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages));
+    }
+
+    private SessionSnapshot sorted(SessionRecord record, @Nullable PageTransfer transfer) {
+        subscriptions.sort(Comparator.comparingLong(SubscriptionRecord::since));
+        messages.sort(Comparator.comparingLong(each -> each.content().arrival()));
+        deliveries.sort(Comparator.comparingLong(DeliveryRecord::sequence));
         return new SessionSnapshot(
-                sessions.getFirst().withUsername(username),
-                snapshot.subscriptions,
-                snapshot.inbound,
-                snapshot.messages,
-                snapshot.deliveries,
-                snapshot.history);
+                record, subscriptions, inbound, messages, deliveries, history, transfer);
     }
 
     /** Like {@link #of}, but returns null instead of throwing. */

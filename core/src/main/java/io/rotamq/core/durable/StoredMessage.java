@@ -24,6 +24,9 @@ public final class StoredMessage {
     private static final AtomicLongFieldUpdater<StoredMessage> AWAITING =
             AtomicLongFieldUpdater.newUpdater(StoredMessage.class, "awaiting");
 
+    /** Set in the id of a message that was loaded from a page. */
+    private static final long LOADED = 1L << 62;
+
     private final long id;
     private final long shards;
     private volatile int references = 1;
@@ -60,6 +63,16 @@ public final class StoredMessage {
     /** A message that is written at once by the holder of its first reference. */
     public static StoredMessage immediate(long id) {
         return new StoredMessage(id, 0, null, 0);
+    }
+
+    /** Like {@link #immediate}, for a message that is loaded from a page. */
+    public static StoredMessage loaded(long id) {
+        return immediate(id | LOADED);
+    }
+
+    /** Whether it was loaded from a page, and so precedes the rest of its queue's pages. */
+    public boolean wasPaged() {
+        return (id & LOADED) != 0;
     }
 
     /** A message read from the store, without references so far. */

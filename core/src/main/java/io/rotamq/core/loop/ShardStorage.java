@@ -61,4 +61,18 @@ public final class ShardStorage {
             journal.endTurn();
         }
     }
+
+    /** Call once a second. */
+    public void tick() {
+        if (messageStore != null) {
+            messageStore.pager().tick();
+        }
+    }
+
+    /** A message that this shard awaited is committed. */
+    public void messageCommitted() {
+        if (messageStore != null) {
+            messageStore.pager().committed();
+        }
+    }
 }

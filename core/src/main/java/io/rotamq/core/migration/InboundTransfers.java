@@ -2,6 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
@@ -96,12 +97,18 @@ final class InboundTransfers {
     /** Queues forwarded messages for a session of this shard, and replies after the commit. */
     void deliverForwarded(SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
         SessionEntry entry = sessions.find(messages.session().clientId());
-        if (entry == null || entry.isSuperseded() || entry.registration() == null) {
+        if (entry == null
+                || entry.isSuperseded()
+                || entry.registration() == null
+                || (messages.pages() != null && entry.migrationState() != MigrationState.LOCAL)) {
             reply.accept(Frame.Verdict.NOT_OWNER);
             return;
         }
-        snapshots.loadQueued(entry, messages);
-        loop.afterCommit(() -> reply.accept(Frame.Verdict.ACCEPTED));
+        Frame.Verdict verdict =
+                snapshots.loadQueued(entry, messages)
+                        ? Frame.Verdict.ACCEPTED
+                        : Frame.Verdict.UNSTORABLE;
+        loop.afterCommit(() -> reply.accept(verdict));
     }
 
     /**

@@ -6,12 +6,15 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.WillScheduler;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A shard's timers, request identifiers and will publishing, as migration uses them. */
 final class MigrationLoop {
@@ -50,6 +53,12 @@ final class MigrationLoop {
 
     void flush() {
         loop.storage().flush();
+    }
+
+    /** Null without a store. */
+    @Nullable PageForwarding pages() {
+        MessageStore store = loop.storage().messageStore();
+        return store == null ? null : store.pager().forwarding();
     }
 
     Meter meter() {

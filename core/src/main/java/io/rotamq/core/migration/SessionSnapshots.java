@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -48,8 +49,14 @@ public final class SessionSnapshots {
         return entry.session().transfer().takeQueued(clock, custody);
     }
 
-    void loadQueued(SessionEntry entry, SessionSnapshot messages) {
+    /** False if the messages are for an earlier session of the client. */
+    boolean loadQueued(SessionEntry entry, SessionSnapshot messages) {
+        PageTransfer page = messages.pages();
+        if (page != null) {
+            return entry.session().transfer().importPage(messages, page, clock, arrivals);
+        }
         entry.session().transfer().importForwarded(messages, clock, arrivals);
+        return true;
     }
 
     /** Deletes the local copy of a session that has moved. */

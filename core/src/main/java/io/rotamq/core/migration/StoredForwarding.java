@@ -2,15 +2,18 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SessionTransfer;
 import java.util.function.Consumer;
 
 /**
  * {@link MessageForwarding} for a replicated node: a moved session and its messages stay stored
- * until the new owner has confirmed them, however long that takes. Owned by one shard.
+ * until the new owner has confirmed them, however long that takes. Paged messages travel this way
+ * on every node. Owned by one shard.
  */
 final class StoredForwarding {
     private static final long INTERVAL_MILLIS = 100;
@@ -36,10 +39,15 @@ final class StoredForwarding {
         this.snapshots = snapshots;
         this.sender = sender;
         this.clusterShard = clusterShard;
+        PageForwarding pages = loop.pages();
+        if (pages != null) {
+            pages.connect(this::sendPage);
+        }
     }
 
     boolean isIdle() {
-        return active == 0;
+        PageForwarding pages = loop.pages();
+        return active == 0 && (pages == null || pages.isIdle());
     }
 
     /** The registry names another copy of this evicted session. */
@@ -55,6 +63,47 @@ final class StoredForwarding {
         loop.flush();
         Forwarder forwarder = new Forwarder(entry);
         router.owners.afterSnapshot(() -> loop.execute(forwarder::begin));
+    }
+
+    /**
+     * Sends messages to the current owner of their session, and reports the verdict on this shard.
+     */
+    private void send(SessionSnapshot messages, Consumer<Frame.Verdict> answered) {
+        String clientId = messages.session().clientId();
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered.accept(verdict));
+        if (owner == null || router.hasEnded(clientId)) {
+            reply.accept(Frame.Verdict.UNSTORABLE);
+        } else if (router.peers.isReachable(owner.holder())) {
+            sender.push(
+                    loop.unsolicitedRequest(owner.holder()),
+                    messages,
+                    answer -> reply.accept(answer.verdict()));
+        } else if (!owner.holder().equals(router.peers.self())
+                || !router.onShardOf(
+                        clientId, shard -> shard.inbound.deliverForwarded(messages, reply))) {
+            boolean awaited =
+                    router.peers.isLive(owner.holder())
+                            || router.peers.isReplicated(owner)
+                            || !router.peers.hasApplied(owner.epoch());
+            reply.accept(awaited ? Frame.Verdict.NOT_OWNER : Frame.Verdict.UNSTORABLE);
+        }
+    }
+
+    private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
+        if (!router.owners.hasSnapshot() || router.cluster.isOutdated()) {
+            loop.execute(() -> outcome.accept(PageForwarding.Outcome.RETRY));
+            return;
+        }
+        send(
+                page,
+                verdict ->
+                        outcome.accept(
+                                switch (verdict) {
+                                    case ACCEPTED -> PageForwarding.Outcome.ACCEPTED;
+                                    case UNSTORABLE -> PageForwarding.Outcome.GONE;
+                                    default -> PageForwarding.Outcome.RETRY;
+                                }));
     }
 
     private final class Forwarder {
@@ -93,30 +142,8 @@ final class StoredForwarding {
             } else {
                 lastSent = loop.now();
                 SessionTransfer.QueuedMessages rest = snapshots.copyQueued(entry);
-                loop.afterCommit(entry, () -> send(rest));
-            }
-        }
-
-        private void send(SessionTransfer.QueuedMessages rest) {
-            String clientId = entry.clientId();
-            SessionOwners.Known owner = router.owners.owner(clientId);
-            Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered(rest, verdict));
-            if (owner == null || router.hasEnded(clientId)) {
-                reply.accept(Frame.Verdict.UNSTORABLE);
-            } else if (router.peers.isReachable(owner.holder())) {
-                sender.push(
-                        loop.unsolicitedRequest(owner.holder()),
-                        rest.messages(),
-                        answer -> reply.accept(answer.verdict()));
-            } else if (!owner.holder().equals(router.peers.self())
-                    || !router.onShardOf(
-                            clientId,
-                            shard -> shard.inbound.deliverForwarded(rest.messages(), reply))) {
-                boolean awaited =
-                        router.peers.isLive(owner.holder())
-                                || router.peers.isReplicated(owner)
-                                || !router.peers.hasApplied(owner.epoch());
-                reply.accept(awaited ? Frame.Verdict.NOT_OWNER : Frame.Verdict.UNSTORABLE);
+                loop.afterCommit(
+                        entry, () -> send(rest.messages(), verdict -> answered(rest, verdict)));
             }
         }
 

@@ -10,7 +10,19 @@ public record CoreSettings(
         Limits limits,
         Sessions sessions,
         SharingSettings sharing,
-        Tolerance tolerance) {
+        Tolerance tolerance,
+        Paging paging) {
+    /** Without paging. */
+    public CoreSettings(
+            int shards,
+            Protocol protocol,
+            Limits limits,
+            Sessions sessions,
+            SharingSettings sharing,
+            Tolerance tolerance) {
+        this(shards, protocol, limits, sessions, sharing, tolerance, Paging.OFF);
+    }
+
     public CoreSettings(
             int shards,
             Protocol protocol,
@@ -18,6 +30,10 @@ public record CoreSettings(
             Sessions sessions,
             SharingSettings sharing) {
         this(shards, protocol, limits, sessions, sharing, Tolerance.DEFAULTS);
+    }
+
+    public CoreSettings with(Paging next) {
+        return new CoreSettings(shards, protocol, limits, sessions, sharing, tolerance, next);
     }
 
     /** The documented defaults with modest limits, for this number of shards. */
@@ -109,5 +125,29 @@ public record CoreSettings(
      */
     public record Tolerance(boolean slowOnOverrun, boolean refuseControlCharacters) {
         public static final Tolerance DEFAULTS = new Tolerance(false, false);
+    }
+
+    /**
+     * How queues grow beyond their default limits.
+     *
+     * @param maximumBytes of all queues on disk; 0 keeps them in memory
+     * @param pageBytes how much of a queue is read at a time
+     * @param residentMessages the most messages that a queue keeps in memory
+     * @param fixedLength whether the operator has set {@link Sessions#maximumQueued}, so that it
+     *     always holds
+     * @param fixedBytes the same for {@link Sessions#maximumQueuedBytes}
+     */
+    public record Paging(
+            long maximumBytes,
+            int pageBytes,
+            int residentMessages,
+            boolean fixedLength,
+            boolean fixedBytes) {
+        public static final Paging OFF = of(0, true, true);
+
+        /** With the usual sizes, at which a queue pages before it nears a default limit. */
+        public static Paging of(long maximumBytes, boolean fixedLength, boolean fixedBytes) {
+            return new Paging(maximumBytes, 512 << 10, 8_192, fixedLength, fixedBytes);
+        }
     }
 }

@@ -62,6 +62,8 @@ public enum Counter {
             "cluster_subacks_late", "SUBACKs that left before other nodes could know of them"),
     SHARED_RETRIES_DELAYED(
             "shared_retries_delayed", "Redeliveries delayed because the message keeps failing"),
+    PAGED_OUT("paged_out", "Queued messages written to pages on disk"),
+    PAGED_IN("paged_in", "Queued messages taken from pages on disk"),
     DEAD_LETTERS("dead_letters", "Messages published to a dead-letter topic"),
     ACK_TIMEOUTS(
             "ack_timeouts", "Connections closed because a delivery was not acknowledged in time");

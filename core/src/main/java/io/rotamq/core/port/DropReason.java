@@ -55,7 +55,9 @@ public enum DropReason {
     /** An operator purged the backlog. */
     PURGED,
     /** An operator deleted the retained message. */
-    RETAINED_DELETED;
+    RETAINED_DELETED,
+    /** It was queued on disk, and could not be read back. */
+    UNREADABLE;
 
     /** Label value of the metric, in snake case. */
     public String label() {

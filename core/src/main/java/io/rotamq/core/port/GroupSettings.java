@@ -1,5 +1,7 @@
 package io.rotamq.core.port;
 
+import java.util.Set;
+
 /**
  * How one share group behaves.
  *
@@ -137,6 +139,13 @@ public record GroupSettings(
         REJECT_NEW
     }
 
+    /** One of the hard limits of a backlog. */
+    public enum BacklogLimit {
+        MESSAGES,
+        BYTES,
+        KEY_MESSAGES
+    }
+
     /**
      * Limits of a group's backlog.
      *
@@ -145,6 +154,7 @@ public record GroupSettings(
      * @param maximumLaneMessages in the queue of one routing key
      * @param highWater the backlog size at which {@code SLOW} starts withholding acknowledgements
      * @param slowLimit milliseconds after which {@code SLOW} becomes {@code DROP_OLDEST}
+     * @param fixed the limits that the operator has set, which also hold for a backlog on disk
      */
     public record BacklogLimits(
             Overflow overflow,
@@ -152,9 +162,29 @@ public record GroupSettings(
             long maximumBytes,
             int maximumLaneMessages,
             int highWater,
-            long slowLimit) {
+            long slowLimit,
+            Set<BacklogLimit> fixed) {
         public static final BacklogLimits DEFAULTS =
-                new BacklogLimits(Overflow.SLOW, 100_000, 256L << 20, 10_000, 1_000, 30_000);
+                new BacklogLimits(
+                        Overflow.SLOW, 100_000, 256L << 20, 10_000, 1_000, 30_000, Set.of());
+
+        /** With all limits fixed. */
+        public BacklogLimits(
+                Overflow overflow,
+                int maximumMessages,
+                long maximumBytes,
+                int maximumLaneMessages,
+                int highWater,
+                long slowLimit) {
+            this(
+                    overflow,
+                    maximumMessages,
+                    maximumBytes,
+                    maximumLaneMessages,
+                    highWater,
+                    slowLimit,
+                    Set.of(BacklogLimit.values()));
+        }
 
         /** Backlog size at which withheld acknowledgements are released. */
         public int lowWater() {

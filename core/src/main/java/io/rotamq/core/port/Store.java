@@ -31,7 +31,7 @@ public interface Store {
         RULE("rule"),
         /** Counters and format versions of the store's users. */
         META("meta"),
-        /** Records of logs; written only through {@link Log}. */
+        /** Records of logs, written through {@link Log}, and the pages of long queues. */
         LOG("log"),
         /** Cursors and epochs of logs; written only through {@link Log}. */
         CURSOR("cursor");

@@ -6,16 +6,17 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,10 @@ public final class BacklogRecovery {
     private final @Nullable Cluster cluster;
     private final Map<Group, List<BacklogEntry>> backlogs = new LinkedHashMap<>();
     private final List<Orphan> orphans = new ArrayList<>();
+
+    /** The runs of the groups that do not have them yet. */
+    private final Map<SubscriptionFilter, List<RunRecord>> paged = new LinkedHashMap<>();
+
     private final Set<ForwardKey> inDoubt = new HashSet<>();
     private long deadline = Long.MAX_VALUE;
 
@@ -61,11 +66,7 @@ public final class BacklogRecovery {
 
     /** Posts to the shard that owns a group. */
     public interface GroupMailboxes {
-        /** Appends a message to the backlog. */
-        void enqueue(Group group, BacklogEntry message);
-
-        /** Merges messages into the backlog by arrival. */
-        void requeue(Group group, List<BacklogEntry> messages);
+        void post(Group group, Consumer<GroupOwner> task);
     }
 
     private record Orphan(SubscriptionFilter group, BacklogEntry entry) {}
@@ -96,6 +97,10 @@ public final class BacklogRecovery {
                                     : DropReason.GROUP_ENDED,
                             LogSubject.of("group", record.group()));
         }
+    }
+
+    void restorePages(String group, List<RunRecord> runs) {
+        paged.put(Objects.requireNonNull(SubscriptionFilter.parse(group)), runs);
     }
 
     private void restoreForward(ReplicatedNodes nodes, ForwardKey key, BacklogEntry entry) {
@@ -133,6 +138,7 @@ public final class BacklogRecovery {
         if (cluster != null && cluster.settings().replicated()) {
             Set<String> groups = new HashSet<>();
             orphans.forEach(orphan -> groups.add(orphan.group().toString()));
+            paged.keySet().forEach(group -> groups.add(group.toString()));
             inDoubt.forEach(key -> groups.add(key.group()));
             cluster.replicated().recovering(groups);
         }
@@ -164,28 +170,68 @@ public final class BacklogRecovery {
      * holds its key, though two shards may have numbered their arrivals the other way round.
      */
     void fill() {
+        drain(true);
+        if (cluster == null) {
+            dropPages();
+        }
         reportRecovering();
-        drain(
-                (group, messages) -> {
-                    if (group.settings().choice().strategy() == StrategyName.KEY_SHARED) {
-                        messages.forEach(next -> mailboxes.enqueue(group, next));
+    }
+
+    private void drain(boolean starting) {
+        for (SubscriptionFilter filter : List.copyOf(paged.keySet())) {
+            Group group = group(filter);
+            if (group != null) {
+                orphans.removeIf(
+                        orphan -> orphan.group().equals(filter) && addIfGroupExists(orphan));
+                post(
+                        group,
+                        Objects.requireNonNullElseGet(backlogs.remove(group), ArrayList::new),
+                        Objects.requireNonNull(paged.remove(filter)),
+                        starting);
+            }
+        }
+        backlogs.forEach((group, messages) -> post(group, messages, List.of(), starting));
+        backlogs.clear();
+    }
+
+    private void post(
+            Group group, List<BacklogEntry> messages, List<RunRecord> runs, boolean starting) {
+        messages.sort(Comparator.comparingLong(next -> next.message().arrival()));
+        for (BacklogEntry entry : messages) {
+            group.addPending(entry.message());
+            memory.charge(BacklogEntry.cost(entry.message()));
+        }
+        boolean appends = starting && group.ordersByKey();
+        mailboxes.post(
+                group,
+                owner -> {
+                    List<BacklogEntry> head =
+                            runs.isEmpty() ? messages : owner.restorePages(group, runs, messages);
+                    if (appends && !head.isEmpty()) {
+                        head.forEach(next -> owner.enqueue(group, next.message(), next.ref()));
                     } else {
-                        mailboxes.requeue(group, messages);
+                        owner.requeue(group, head);
                     }
                 });
     }
 
-    private void drain(BiConsumer<Group, List<BacklogEntry>> post) {
-        backlogs.forEach(
-                (group, messages) -> {
-                    messages.sort(Comparator.comparingLong(next -> next.message().arrival()));
-                    for (BacklogEntry entry : messages) {
-                        group.addPending(entry.message());
-                        memory.charge(BacklogEntry.cost(entry.message()));
-                    }
-                    post.accept(group, messages);
-                });
-        backlogs.clear();
+    private void dropPages() {
+        paged.forEach(
+                (group, runs) ->
+                        runs.forEach(
+                                run -> {
+                                    run.delete(
+                                            Objects.requireNonNull(loop.storage().messageStore())
+                                                    .journal()
+                                                    .record());
+                                    loop.meter()
+                                            .drop(
+                                                    DropReason.GROUP_ENDED,
+                                                    run.extent().messages(),
+                                                    LogSubject.of("group", group.toString()),
+                                                    null);
+                                }));
+        paged.clear();
     }
 
     /**
@@ -197,7 +243,7 @@ public final class BacklogRecovery {
     }
 
     private void placeOrphans(long now) {
-        if (orphans.isEmpty()
+        if ((orphans.isEmpty() && paged.isEmpty())
                 || cluster == null
                 || cluster.membership().isOutdated()
                 || !cluster.membership().isComplete()) {
@@ -208,10 +254,11 @@ public final class BacklogRecovery {
         }
         orphans.removeIf(this::addIfGroupExists);
         loop.storage().flush();
-        drain(mailboxes::requeue);
+        drain(false);
         if (now >= deadline) {
             orphans.forEach(this::drop);
             orphans.clear();
+            dropPages();
         }
     }
 

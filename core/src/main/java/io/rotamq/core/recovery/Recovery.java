@@ -4,6 +4,7 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.Receipts;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.durable.StartCountRecord;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
@@ -73,11 +74,19 @@ public final class Recovery {
                 Kind.MESSAGE,
                 (key, value) -> messages.add(MessageRecord.read(key, value)),
                 progress);
-        store.forEach(Kind.DELIVERY, sessions::delivery, progress);
+        PageRecovery pages = new PageRecovery();
         store.forEach(
                 Kind.BACKLOG,
-                (key, value) -> backlogs.restore(BacklogRecord.read(key, value), messages, repairs),
+                (key, value) -> {
+                    if (RunRecord.isKey(key)) {
+                        pages.add(RunRecord.read(key, value));
+                    } else {
+                        backlogs.restore(BacklogRecord.read(key, value), messages, repairs);
+                    }
+                },
                 progress);
+        pages.restore(sessions, backlogs, repairs);
+        store.forEach(Kind.DELIVERY, sessions::delivery, progress);
         Receipts receipts = backlogs.receipts();
         if (receipts != null) {
             store.forEach(
@@ -86,7 +95,10 @@ public final class Recovery {
         }
         messages.forEachOrphan(number -> MessageRecord.delete(repairs, number));
 
-        long lastArrival = Math.max(retainedMessages.lastArrival(), messages.lastArrival());
+        long lastArrival =
+                Math.max(
+                        Math.max(retainedMessages.lastArrival(), messages.lastArrival()),
+                        pages.lastArrival());
         long now = clock.millis();
         shards.forEach(shard -> shard.sequence().startAfter(lastArrival, now));
         store.write(repairs.essential(), Unawaited.INSTANCE);

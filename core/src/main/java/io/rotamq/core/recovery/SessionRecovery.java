@@ -7,6 +7,7 @@ import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -87,6 +88,15 @@ final class SessionRecovery {
 
     private Recovery.Target shardOf(String clientId) {
         return shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
+    }
+
+    Pager pagerOf(String clientId) {
+        return Objects.requireNonNull(shardOf(clientId).loop().storage().messageStore()).pager();
+    }
+
+    /** Whether the session was deleted because another node may have it. */
+    boolean wasTransferred(long id) {
+        return transferred.contains(id);
     }
 
     void subscription(byte[] key, byte[] value) {

@@ -73,6 +73,7 @@ final class Outbox {
     }
 
     void attach(Connection to, int receiveMaximum) {
+        limits.grantAll();
         sender.attach(to);
         quota.begin(receiveMaximum);
         prepareResends(to);
@@ -189,12 +190,16 @@ final class Outbox {
 
     /** Returns or drops everything that an ended session still has. */
     void end() {
+        SessionPages pages = queue.pages();
+        if (pages != null) {
+            pages.end();
+        }
         unfinished.end();
         replays.clear();
     }
 
     boolean hasQueued() {
-        return !resends.isEmpty() || !queue.isEmpty();
+        return !resends.isEmpty() || !queue.isEmpty() || queue.pages() != null;
     }
 
     /** Uses a returned credit for a queued message, or else puts it back in the window. */
@@ -230,6 +235,10 @@ final class Outbox {
             replaying = replays.sendNext(to);
         }
         quota.releaseSpare();
+        SessionPages pages = queue.pages();
+        if (pages != null) {
+            pages.paged.schedule();
+        }
     }
 
     private boolean hasNext() {

@@ -1,21 +1,39 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.Message;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Keeps a session's queue within its bounds of length, bytes and age, and trims it when the node
  * reclaims memory. Owned by the session's shard.
+ *
+ * <p>A limit that the operator has set always holds. Otherwise a connected client's queue grows to
+ * its quota, of disk if it can page and else of memory, and an offline client's stops growing.
  */
 final class QueueLimits {
+    /** After so long without taking a message, a client is no longer absorbing a burst. */
+    private static final long STALL_MILLIS = 10_000;
+
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
     private final SendQueue queue;
     private final DeliverySender sender;
+
+    /** The length that the queue has reached while it was allowed to grow. */
+    private int granted = Integer.MAX_VALUE;
+
+    /** When the long queue was last seen to advance. */
+    private long advancedAt = Long.MIN_VALUE;
 
     QueueLimits(Session session, SessionPort port, SessionState state, DeliverySender sender) {
         this.session = session;
@@ -45,22 +63,127 @@ final class QueueLimits {
             sender.end(delivery);
             return;
         }
-        state.execute(SessionCommands.queue(state, delivery));
+        long length = queue.totalSize();
+        long bytes = queue.totalBytes();
+        if (queue.pages() == null
+                && delivery.member() == null
+                && shouldPage(length, delivery.message())) {
+            queue.beginPaging(new SessionPages(session, List.of()));
+        }
+        SessionChange.Queued queued = SessionCommands.queue(state, delivery);
+        state.execute(queued);
         if (state.isTraced(delivery.message())) {
             state.trace(delivery.message(), delivery.grant(), delivery.member())
                     .queued(session.isOnline());
         }
-        drop(queue.overflow(), DropReason.QUEUE_FULL);
+        drop(
+                queue.overflow(queued.delivery(), maximumLength(length), maximumBytes(bytes)),
+                DropReason.QUEUE_FULL);
         port.memory().queued();
+    }
+
+    private boolean shouldPage(long length, Message next) {
+        return canPage()
+                && (exceedsMemory(1, next.size())
+                        || (length >= residentLength() && maximumLength(length) > length));
+    }
+
+    private boolean canPage() {
+        MessageStore store = port.messageStore();
+        return store != null
+                && state.writer.isDurable()
+                && state.record().migrationState() == MigrationState.LOCAL
+                && store.pager().canPage();
+    }
+
+    /** Whether so many times what it holds in memory would be too much to stay there. */
+    boolean exceedsMemory(int factor) {
+        return exceedsMemory(factor, 0) || (long) factor * queue.size() > residentLength();
+    }
+
+    private boolean exceedsMemory(int factor, long more) {
+        return budget().exceedsMemory(factor * (queue.bytes() + more), session.isOnline());
+    }
+
+    private int residentLength() {
+        return Math.min(port.settings().sessions().maximumQueued(), budget().residentMessages());
+    }
+
+    private PageBudget budget() {
+        return Objects.requireNonNull(port.messageStore()).pager().budget();
+    }
+
+    /** The most messages that it may hold, if it held so many before the latest addition. */
+    private long maximumLength(long held) {
+        int limit = port.settings().sessions().maximumQueued();
+        if (port.settings().paging().fixedLength()) {
+            return limit;
+        }
+        if (held < limit) {
+            advancedAt = Long.MIN_VALUE;
+            granted = limit;
+        } else {
+            granted = mayGrow() ? Integer.MAX_VALUE : (int) Math.min(granted, held);
+        }
+        return Math.max(limit, granted);
+    }
+
+    private long maximumBytes(long held) {
+        long limit = port.settings().sessions().maximumQueuedBytes();
+        boolean fixed = port.settings().paging().fixedBytes();
+        SessionPages pages = queue.pages();
+        if (pages != null) {
+            return Math.min(
+                    fixed ? limit : Long.MAX_VALUE,
+                    pages.paged.byteLimit(held, session.isOnline()));
+        }
+        if (fixed || queue.bytes() <= limit) {
+            return limit;
+        }
+        return Math.max(Math.max(limit, held), mayGrow() ? port.memory().quota(held, true) : 0);
+    }
+
+    /** A client that is taking over its connection or migrating counts as connected. */
+    private boolean mayGrow() {
+        if (state.record().migrationState() != MigrationState.LOCAL) {
+            return true;
+        }
+        if (!session.isSuspended() && state.record().offlineSince() != SessionRecord.CONNECTED) {
+            return false;
+        }
+        if (queue.hasAdvanced() || advancedAt == Long.MIN_VALUE) {
+            advancedAt = port.now();
+        }
+        return queue.pages() != null || canPage() || port.now() - advancedAt < STALL_MILLIS;
+    }
+
+    /** Lets it keep what it holds now: the client has connected, or its pages have migrated. */
+    void grantAll() {
+        granted = Integer.MAX_VALUE;
+        advancedAt = Long.MIN_VALUE;
+    }
+
+    /** Whether the oldest message must go, although so much has gone already. */
+    boolean dropsOldest(long messages, long bytes) {
+        long length = queue.totalSize() - messages;
+        long size = queue.totalBytes() - bytes;
+        return port.settings().sessions().dropOldest()
+                && (length > maximumLength(length) || size > maximumBytes(size));
     }
 
     long heldBytes() {
         return queue.bytes() + (long) SendQueue.ENTRY * queue.size() + state.inflight.bytes();
     }
 
-    /** Evicts the oldest down to {@code share} bytes, if the policy allows. The newest stays. */
+    /**
+     * Evicts the oldest down to {@code share} bytes, if the policy allows. The newest stays. A
+     * queue that can page needs no eviction.
+     */
     void trim(long share) {
-        while (heldBytes() > share && queue.size() > 1 && isEvictable(queue.first())) {
+        if (canPage()) {
+            return;
+        }
+        while (heldBytes() > share && queue.headSize() > 1 && isEvictable(queue.first())) {
             drop(List.of(queue.first()), DropReason.MEMORY);
         }
     }

@@ -16,12 +16,16 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A session's queued QoS 1 and 2 messages, which wait because the client is offline or its window
  * is full. Limited by count, bytes and optionally age. On overflow a plain message follows the
  * configured policy, while a group's message never displaces an older one.
+ *
+ * <p>While it {@linkplain SessionPages pages}, new plain messages join a tail behind those on disk.
+ * Searches and removals cover the head and that tail; only the head is sent.
  */
 final class SendQueue {
     /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
@@ -41,6 +45,12 @@ final class SendQueue {
     private int expiringCount;
 
     private boolean purgeScheduled;
+
+    /** Whether a message was sent since {@link #hasAdvanced} was called. */
+    private boolean advanced;
+
+    private long tailBytes;
+    private @Nullable SessionPages pages;
 
     SendQueue(CoreSettings.Sessions limits, MemoryBudget memory) {
         this.limits = limits;
@@ -71,6 +81,7 @@ final class SendQueue {
         }
     }
 
+    /** Whether the head is empty. */
     boolean isEmpty() {
         return queue.isEmpty();
     }
@@ -80,32 +91,85 @@ final class SendQueue {
         return sharedCount > 0;
     }
 
+    /** The bytes in memory. */
     long bytes() {
         return bytes.getOpaque();
     }
 
+    /** The number of messages in memory. */
     int size() {
+        return queue.size() + (pages == null ? 0 : pages.paged.tail().size());
+    }
+
+    int headSize() {
         return queue.size();
     }
 
-    /** The entries to drop, in queue order, if the latest addition exceeded a limit. */
-    List<QueuedDelivery> overflow() {
-        if (!exceeds(queue.size(), bytes())) {
+    long headBytes() {
+        return bytes() - tailBytes;
+    }
+
+    /** Including those on disk. */
+    long totalSize() {
+        return size() + (pages == null ? 0 : pages.paged.messages());
+    }
+
+    long totalBytes() {
+        return bytes() + (pages == null ? 0 : pages.paged.bytes());
+    }
+
+    /** Null unless it pages. */
+    @Nullable SessionPages pages() {
+        return pages;
+    }
+
+    SessionPages beginPaging(SessionPages next) {
+        assert pages == null : "it pages already";
+        pages = next;
+        return next;
+    }
+
+    /** Joins the tail to the head. */
+    void endPaging() {
+        queue.addAll(Objects.requireNonNull(pages).paged.tail());
+        tailBytes = 0;
+        pages = null;
+    }
+
+    /** Whether a message was sent since the previous call. */
+    boolean hasAdvanced() {
+        boolean was = advanced;
+        advanced = false;
+        return was;
+    }
+
+    /**
+     * The entries to drop, in queue order, if the latest addition exceeded a limit. Old messages on
+     * disk are dropped when they are read.
+     */
+    List<QueuedDelivery> overflow(QueuedDelivery added, long maximumMessages, long maximumBytes) {
+        long messages = totalSize();
+        long left = totalBytes();
+        if (messages <= maximumMessages && left <= maximumBytes) {
             return List.of();
         }
-        boolean dropsOldest = limits.dropOldest() && queue.getLast().member() == null;
-        Iterator<QueuedDelivery> next = dropsOldest ? queue.iterator() : queue.descendingIterator();
+        boolean dropsOldest = limits.dropOldest() && added.member() == null;
+        Iterator<QueuedDelivery> next =
+                dropsOldest ? queue.iterator() : partOf(added).descendingIterator();
         List<QueuedDelivery> dropped = new ArrayList<>(1);
-        for (long left = bytes();
-                exceeds(queue.size() - dropped.size(), left);
-                left -= dropped.getLast().message().size()) {
+        while ((messages - dropped.size() > maximumMessages || left > maximumBytes)
+                && next.hasNext()) {
             dropped.add(next.next());
+            left -= dropped.getLast().message().size();
+            if (added.member() != null) {
+                break;
+            }
         }
         return dropsOldest ? dropped : dropped.reversed();
     }
 
-    private boolean exceeds(int messages, long size) {
-        return messages > limits.maximumQueued() || size > limits.maximumQueuedBytes();
+    private Deque<QueuedDelivery> partOf(QueuedDelivery delivery) {
+        return pages != null && pages.isBehind(delivery) ? pages.paged.tail() : queue;
     }
 
     /** The entries at the head that exceed the age limit; broker downtime counts. */
@@ -150,7 +214,13 @@ final class SendQueue {
     /** Appends without checking the limits. */
     void add(QueuedDelivery delivery) {
         memory.charge(ENTRY + (delivery.message().addHolder() ? delivery.message().size() : 0));
-        queue.add(delivery);
+        if (pages != null && pages.isBehind(delivery)) {
+            pages.paged.tail().add(delivery);
+            pages.paged.schedule();
+            tailBytes += delivery.message().size();
+        } else {
+            queue.add(delivery);
+        }
         sharedCount += delivery.member() == null ? 0 : 1;
         expiringCount += delivery.message().expires() ? 1 : 0;
         bytes.setOpaque(bytes() + delivery.message().size());
@@ -158,6 +228,9 @@ final class SendQueue {
 
     void forEach(Consumer<QueuedDelivery> sink) {
         queue.forEach(sink);
+        if (pages != null) {
+            pages.paged.tail().forEach(sink);
+        }
     }
 
     QueuedDelivery first() {
@@ -175,10 +248,16 @@ final class SendQueue {
 
     /** The matching entries, in order. */
     List<QueuedDelivery> select(Predicate<QueuedDelivery> which) {
+        if (pages != null) {
+            return Stream.concat(queue.stream(), pages.paged.tail().stream())
+                    .filter(which)
+                    .toList();
+        }
         return queue.isEmpty() ? List.of() : queue.stream().filter(which).toList();
     }
 
     void removeFirst() {
+        advanced = true;
         release(queue.removeFirst());
     }
 
@@ -188,21 +267,34 @@ final class SendQueue {
      */
     void remove(List<QueuedDelivery> removed) {
         removed.forEach(this::release);
+        SessionPages now = pages;
+        if (now == null) {
+            remove(queue, removed);
+            return;
+        }
+        remove(queue, removed.stream().filter(each -> !now.isBehind(each)).toList());
+        remove(now.paged.tail(), removed.stream().filter(now::isBehind).toList());
+        now.paged.schedule();
+    }
+
+    private static void remove(Deque<QueuedDelivery> from, List<QueuedDelivery> removed) {
         Deque<QueuedDelivery> left = new ArrayDeque<>(removed);
-        while (!left.isEmpty() && isFirst(left.getFirst())) {
-            queue.removeFirst();
+        while (!left.isEmpty() && isSame(from.peekFirst(), left.getFirst())) {
+            from.removeFirst();
             left.removeFirst();
         }
-        while (!left.isEmpty() && isSame(queue.peekLast(), left.getLast())) {
-            queue.removeLast();
+        while (!left.isEmpty() && isSame(from.peekLast(), left.getLast())) {
+            from.removeLast();
             left.removeLast();
         }
         if (!left.isEmpty()) {
-            queue.removeIf(each -> isSame(left.peek(), each) && left.poll() != null);
+            from.removeIf(each -> isSame(left.peek(), each) && left.poll() != null);
         }
     }
 
-    private void release(QueuedDelivery delivery) {
+    /** Accounts for an entry that has left. */
+    void release(QueuedDelivery delivery) {
+        tailBytes -= pages != null && pages.isBehind(delivery) ? delivery.message().size() : 0;
         sharedCount -= delivery.member() == null ? 0 : 1;
         expiringCount -= delivery.message().expires() ? 1 : 0;
         bytes.setOpaque(bytes() - delivery.message().size());

@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.migration.snapshot.Deduplicator;
+import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
@@ -21,7 +22,6 @@ import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +132,7 @@ public final class Session implements Recipient, LogSubject {
     /** To be called before {@link SessionState#connected}, which stores the user name. */
     public void identify(Identity client) {
         identity = client;
-        state.username(Objects.requireNonNullElse(client.username(), ""));
+        state.username(client.principal());
     }
 
     @Override
@@ -212,9 +212,22 @@ public final class Session implements Recipient, LogSubject {
         outbox.limits.trim(share);
     }
 
-    /** The number of queued deliveries. */
+    /** The number of queued deliveries, including those on disk. */
     public int queued() {
-        return state.queue.size();
+        return (int) Math.min(Integer.MAX_VALUE, state.queue.totalSize());
+    }
+
+    /** What its queue has on disk. */
+    public PagedUsage paged() {
+        SessionPages pages = state.queue.pages();
+        return pages == null
+                ? PagedUsage.NONE
+                : new PagedUsage(
+                        pages.paged.messages(), pages.paged.bytes(), pages.paged.quota(online));
+    }
+
+    boolean isSuspended() {
+        return suspended;
     }
 
     /** The limits that a client set in its CONNECT. */
@@ -401,7 +414,7 @@ public final class Session implements Recipient, LogSubject {
 
     /** The operations that rebuild this session from stored or migrated records. */
     public SessionRestorer restorer() {
-        return new SessionRestorer(port, state, outbox.replays);
+        return new SessionRestorer(this, outbox.replays);
     }
 
     /**

@@ -81,7 +81,7 @@ final class SessionCommands {
     }
 
     /** Appends a delivery to the send queue. */
-    static SessionChange queue(SessionState state, QueuedDelivery next) {
+    static SessionChange.Queued queue(SessionState state, QueuedDelivery next) {
         return new SessionChange.Queued(next.withRef(state.writer.nextRef(next)), next.ref());
     }
 

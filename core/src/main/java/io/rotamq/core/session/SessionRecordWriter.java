@@ -57,6 +57,10 @@ final class SessionRecordWriter {
         return closed;
     }
 
+    long lastSequence() {
+        return lastSequence;
+    }
+
     /** Returns an id that was never used in this store; 0 without a store. */
     long nextId() {
         return messageStore == null ? 0 : messageStore.ids().next();
@@ -254,6 +258,11 @@ final class SessionRecordWriter {
     void open(long newId) {
         assert id == 0 : "a session keeps its id";
         id = newId;
+    }
+
+    /** Later deliveries get higher sequence numbers than this. */
+    void skipSequences(long sequence) {
+        lastSequence = Math.max(lastSequence, sequence);
     }
 
     void advanceSequence(@Nullable MessageRef ref, boolean sent) {

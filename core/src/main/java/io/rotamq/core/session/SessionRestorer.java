@@ -3,6 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.ReplayRecord;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.durable.SubscriptionRecord;
@@ -17,6 +18,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,14 +31,16 @@ import org.jspecify.annotations.Nullable;
  * session's shard or, during recovery, before the shard starts.
  */
 public final class SessionRestorer {
+    private final Session session;
     private final SessionPort port;
     private final SessionState state;
     private final RetainedReplayQueue replays;
     private @Nullable Grant lastGrant;
 
-    SessionRestorer(SessionPort port, SessionState state, RetainedReplayQueue replays) {
-        this.port = port;
-        this.state = state;
+    SessionRestorer(Session session, RetainedReplayQueue replays) {
+        this.session = session;
+        this.port = session.port;
+        this.state = session.state();
         this.replays = replays;
     }
 
@@ -48,6 +52,11 @@ public final class SessionRestorer {
     /** Restores a stored subscription; call in order of creation. */
     public void restore(SubscriptionRecord record) {
         state.apply(subscriptionAdded(record));
+    }
+
+    /** Restores the paged part of the queue; call before restoring deliveries. */
+    public void restorePages(List<RunRecord> runs) {
+        state.queue.beginPaging(new SessionPages(session, runs));
     }
 
     /** Adds a subscription of a migration snapshot, with a new generation of this node. */

@@ -1,7 +1,9 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.Receipts;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
@@ -14,6 +16,7 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Will;
@@ -81,7 +84,11 @@ public final class SessionTransfer {
             history = new SessionSnapshot.History(List.copyOf(seen), history.highWaterMarks());
             renewReceipts(receipts, 1);
         }
-        return builder.session(state.record(), will, history);
+        SessionSnapshot snapshot = builder.session(state.record(), will, history);
+        SessionPages pages = state.queue.pages();
+        return pages == null
+                ? snapshot
+                : snapshot.withPages(pages.manifest(snapshot.deliveries().size()));
     }
 
     /** False for a QoS 2 message that a replicated node has resent; else records its receipt. */
@@ -171,6 +178,10 @@ public final class SessionTransfer {
         state.migrationState(migrationState, will);
         if (migrationState == MigrationState.LOCAL) {
             deliveries.snapshotRejected();
+            SessionPages pages = state.queue.pages();
+            if (pages != null) {
+                pages.paged.schedule();
+            }
         }
     }
 
@@ -181,9 +192,17 @@ public final class SessionTransfer {
 
     /** The other node has the snapshot; later group messages return to their groups. */
     public void snapshotAccepted() {
+        forwardPages(RunRecord.Type.MIGRATED);
         deliveries.snapshotAccepted();
         freeze();
         outbox.unfinished.returnShared();
+    }
+
+    private void forwardPages(RunRecord.Type type) {
+        SessionPages pages = state.queue.pages();
+        if (pages != null) {
+            pages.forward(type);
+        }
     }
 
     /** It is unknown whether another node has the snapshot, if one was taken. */
@@ -194,6 +213,7 @@ public final class SessionTransfer {
     /** Removes the queued plain messages, for the node that owns the client's session now. */
     public SessionSnapshot takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
+        forwardPages(RunRecord.Type.STALE);
         deliveries.movePlainTo(builder);
         return builder.messagesOnly(migrationState);
     }
@@ -250,14 +270,13 @@ public final class SessionTransfer {
         snapshot.subscriptions()
                 .forEach(record -> restorer.importRecord(record, generations.getAsLong()));
         snapshot.inbound().forEach(record -> state.storeInbound(record.packetId()));
-        for (DeliveryRecord record : snapshot.deliveries()) {
-            Message message = messages.get(record.message());
-            if (message != null) {
-                restorer.importRecord(record, message);
-                if (record.group().isEmpty()) {
-                    deduplicator().admits(message);
-                }
-            }
+        PageTransfer manifest = session.isDurable() ? snapshot.pages() : null;
+        List<DeliveryRecord> all = snapshot.deliveries();
+        int ahead = manifest == null ? all.size() : manifest.ahead();
+        importDeliveries(all.subList(0, ahead), messages);
+        if (manifest != null) {
+            state.queue.beginPaging(new SessionPages(session, List.of())).await(manifest);
+            importDeliveries(all.subList(ahead, all.size()), messages);
         }
         Receipts receipts = port.receipts();
         if (receipts != null) {
@@ -271,6 +290,54 @@ public final class SessionTransfer {
         // session.
         state.execute(updated);
         outbox.schedulePurgeIfNeeded();
+    }
+
+    private void importDeliveries(List<DeliveryRecord> records, Map<Long, Message> messages) {
+        SessionRestorer restorer = session.restorer();
+        for (DeliveryRecord record : records) {
+            Message message = messages.get(record.message());
+            if (message != null) {
+                restorer.importRecord(record, message);
+                if (record.group().isEmpty()) {
+                    deduplicator().admits(message);
+                }
+            }
+        }
+    }
+
+    /**
+     * Queues a page that a previous owner sends; false if it is for an earlier session of the
+     * client.
+     */
+    public boolean importPage(
+            SessionSnapshot batch,
+            PageTransfer transfer,
+            Clock clock,
+            LongSupplier arrivalNumbers) {
+        PageTransfer.Cursor from = transfer.runs().getFirst();
+        MessageStore store = port.messageStore();
+        SessionPages pages = state.queue.pages();
+        if (store != null) {
+            store.pager().forwarding().received();
+        }
+        if (pages != null
+                && pages.receive(
+                        from,
+                        batch.deliveries(),
+                        SnapshotMessages.restore(batch, clock, arrivalNumbers))) {
+            return true;
+        }
+        Set<Long> overdue = store == null ? null : store.pager().forwarding().overdue();
+        if (overdue != null && batch.deliveries().isEmpty()) {
+            overdue.remove(from.token());
+        } else if (overdue == null
+                || overdue.contains(from.token())
+                || transfer.type() == PageTransfer.Type.UNANNOUNCED_BATCH) {
+            importForwarded(batch, clock, arrivalNumbers);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     /**

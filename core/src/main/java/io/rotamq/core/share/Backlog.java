@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ final class Backlog {
     /** Whether the owner shard lists the group among those with a backlog. */
     boolean listed;
 
+    /** The messages behind those here; null unless the backlog pages. */
+    @Nullable BacklogPages pages;
+
     Backlog(GroupPolicy policy) {
         this.policy = policy;
     }
@@ -70,6 +74,12 @@ final class Backlog {
 
     int size() {
         return size.getPlain();
+    }
+
+    /** The length of a key's queue. */
+    int size(Object key) {
+        BacklogQueue queue = queues.get(key);
+        return queue == null ? 0 : queue.size();
     }
 
     boolean isEmpty() {
@@ -152,6 +162,21 @@ final class Backlog {
                 queue.removeAll(entry -> !entry.isOpen() || entry.message().isExpired(now));
         removed(queue, dead.size());
         return dead;
+    }
+
+    /**
+     * Removes the matching entries that were never dispatched, and returns them in order of
+     * arrival.
+     */
+    List<BacklogEntry> removeFresh(Predicate<BacklogEntry> which) {
+        List<BacklogEntry> all = new ArrayList<>();
+        for (BacklogQueue queue : all()) {
+            List<BacklogEntry> taken = queue.isQos0() ? List.of() : queue.removeFresh(which);
+            removed(queue, taken.size());
+            all.addAll(taken);
+        }
+        all.sort(BacklogQueue.BY_ARRIVAL);
+        return all;
     }
 
     private void removed(BacklogQueue queue, int count) {
@@ -297,7 +322,8 @@ final class Backlog {
 
     /** Whether any queued message arrived before {@code arrival}. */
     boolean hasOlder(long arrival) {
-        return queues.values().stream().anyMatch(queue -> queue.oldest() < arrival);
+        return queues.values().stream().anyMatch(queue -> queue.oldest() < arrival)
+                || (pages != null && pages.hasOlder(arrival));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.rotamq.core.share;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.strategy.Message;
 
 /**
  * Does the bookkeeping when a message leaves a backlog: counts a drop, notifies the member that
@@ -70,5 +71,10 @@ final class BacklogAccounting {
     void dequeued(Group group, BacklogEntry entry) {
         group.pending.remove(entry.message());
         memory.release(BacklogEntry.cost(entry.message()));
+    }
+
+    /** Charges the memory of a message that enters from a page. */
+    void charge(Message message) {
+        memory.charge(BacklogEntry.cost(message));
     }
 }

@@ -58,8 +58,10 @@ final class BacklogLimiter {
 
     private static boolean isOverfull(Group group) {
         BacklogLimits limits = group.backlog.policy().settings().backlog();
-        return group.backlog.size() > limits.maximumMessages()
-                || group.pendingBytes() > limits.maximumBytes();
+        BacklogPages pages = group.backlog.pages;
+        return group.backlog.size() + (pages == null ? 0 : pages.size())
+                        > group.quota.maximumMessages(limits)
+                || group.pendingBytes() > group.quota.maximumBytes(limits);
     }
 
     private void dropOldest(Group group, BacklogQueue queue, DropReason reason) {
@@ -87,7 +89,7 @@ final class BacklogLimiter {
                 backpressure.startTimer(port.now());
             }
         }
-        while (queue.size() > limits.maximumLaneMessages()) {
+        while (queue.size() > group.quota.maximumKeyMessages(limits)) {
             dropOldest(group, queue, DropReason.LANE_FULL);
         }
     }
@@ -109,8 +111,15 @@ final class BacklogLimiter {
         return backpressure;
     }
 
-    /** Releases a key's back-pressure once its queue is short enough. */
+    /**
+     * Releases a key's back-pressure, and loads more of its messages, once its queue is short
+     * enough.
+     */
     void releaseIfDrained(Group group, BacklogQueue queue) {
+        BacklogPages pages = group.backlog.pages;
+        if (pages != null) {
+            pages.dequeued(queue);
+        }
         Backpressure backpressure = queue.backpressure;
         if (backpressure != null && queue.size() <= lowWater(group)) {
             queue.backpressure = null;

@@ -170,6 +170,13 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
         return removed;
     }
 
+    /** The same among the entries that no member has returned. */
+    List<BacklogEntry> removeFresh(Predicate<BacklogEntry> matches) {
+        List<BacklogEntry> removed = new ArrayList<>(0);
+        take(fresh, matches, removed);
+        return removed;
+    }
+
     private static void take(
             @Nullable Queue<BacklogEntry> from,
             Predicate<BacklogEntry> matches,

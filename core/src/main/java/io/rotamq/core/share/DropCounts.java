@@ -30,6 +30,14 @@ public final class DropCounts {
         meter.drop(reason, 1, group, detail);
     }
 
+    /** The same for messages that were not read from disk. */
+    void drop(DropReason reason, long messages, Meter meter) {
+        if (messages > 0) {
+            create().getAndAdd(reason.ordinal(), messages);
+            meter.drop(reason, messages, group, null);
+        }
+    }
+
     /** Like {@link #drop}, and shows it in traces; {@code client} is its recipient, if any. */
     void dropMessage(
             DropReason reason,

@@ -1,5 +1,6 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.strategy.ForwardToNode;
@@ -266,12 +267,23 @@ public final class Group implements LogSubject {
 
     /** Whether the backlog can take the message without dropping another. */
     public boolean hasRoomFor(Message message) {
-        return !isFull() && pending.bytes() + message.size() <= settings().backlog().maximumBytes();
+        return !isFull()
+                && pending.bytes() + message.size() <= quota.maximumBytes(settings().backlog());
     }
 
     boolean isFull() {
-        return pending() >= settings().backlog().maximumMessages()
-                || pending.bytes() >= settings().backlog().maximumBytes();
+        return pending() >= maximumPending()
+                || pending.bytes() >= quota.maximumBytes(settings().backlog());
+    }
+
+    /** The limit on {@link #pending()} that is in force; a backlog on disk has no default one. */
+    public int maximumPending() {
+        return quota.maximumMessages(settings().backlog());
+    }
+
+    /** What its backlog has on disk. */
+    public PagedUsage paged() {
+        return quota.paged();
     }
 
     /** Whether publishers that feed the group are being slowed. */

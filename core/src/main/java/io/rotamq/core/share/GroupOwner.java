@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -13,9 +14,11 @@ import io.rotamq.core.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +33,22 @@ public final class GroupOwner {
     private final BacklogDispatcher dispatcher;
     private final RetryScheduler retries;
     private final Meter meter;
+    private final @Nullable MessageStore store;
     private final ClusterKeyLocks keyLocks = new ClusterKeyLocks(this);
     private final Set<Group> groupsWithBacklog = new LinkedHashSet<>();
 
+    /** Without a store. */
     public GroupOwner(GroupPort port, Dispatcher fastPath, Meter meter, MemoryBudget memory) {
+        this(port, fastPath, meter, memory, null);
+    }
+
+    public GroupOwner(
+            GroupPort port,
+            Dispatcher fastPath,
+            Meter meter,
+            MemoryBudget memory,
+            @Nullable MessageStore store) {
+        this.store = store;
         this.port = port;
         this.accounting = new BacklogAccounting(port, meter, memory);
         this.limiter = new BacklogLimiter(port, accounting, memory);
@@ -56,6 +71,12 @@ public final class GroupOwner {
             return;
         }
         Backlog backlog = currentBacklog(group);
+        BacklogPages pages = ref != null && mustPage(group) ? pagesOf(group) : backlog.pages;
+        if (pages != null && pages.add(entry)) {
+            countQueued(group, message);
+            afterGrowth(group);
+            return;
+        }
         BacklogQueue queue = backlog.queueOf(message);
         if (!queue.isFree()) {
             backlog.add(queue, entry);
@@ -74,6 +95,11 @@ public final class GroupOwner {
             backlog.add(queue, entry);
             dispatcher.park(group, queue, outcome);
         }
+        countQueued(group, message);
+        enforceLimits(group, queue);
+    }
+
+    private void countQueued(Group group, Message message) {
         if (meter.tracer().watches(message, null)) {
             meter.tracer()
                     .event(TraceEvent.Step.QUEUE)
@@ -81,10 +107,87 @@ public final class GroupOwner {
                     .group(group.toString())
                     .record();
         }
-        if (backlog.policy().ordersByKey()) {
+        if (group.backlog.policy().ordersByKey()) {
             meter.count(Counter.SHARED_BACKLOGGED);
         }
-        enforceLimits(group, queue);
+    }
+
+    private boolean mustPage(Group group) {
+        return store != null
+                && group.backlog.size() > 1
+                && BacklogPages.exceedsMemory(group, store.pager().budget(), 1)
+                && BacklogPages.canPage(group, store);
+    }
+
+    private BacklogPages pagesOf(Group group) {
+        if (group.backlog.pages == null) {
+            group.backlog.pages =
+                    new BacklogPages(this, group, Objects.requireNonNull(store), List.of());
+        }
+        return group.backlog.pages;
+    }
+
+    /**
+     * Like {@link #requeue}, for a queued message of another node, which may have more than fit in
+     * memory.
+     */
+    public void takeOver(Group group, BacklogEntry entry) {
+        BacklogPages pages = currentBacklog(group).pages;
+        boolean paged =
+                (pages != null && pages.isTakingOver()) || (entry.ref() != null && mustPage(group));
+        if (paged && !group.hasEnded()) {
+            meter.count(Counter.SHARED_REDISPATCHED);
+            pagesOf(group).takeOver(entry);
+            afterGrowth(group);
+        } else {
+            requeue(group, List.of(entry));
+        }
+    }
+
+    /**
+     * Restores the paged part of a backlog, and the recovered entries that follow it.
+     *
+     * @param entries all recovered entries, in order and counted as pending
+     * @return those that precede the pages, which the caller must queue in the same task
+     */
+    public List<BacklogEntry> restorePages(
+            Group group, List<RunRecord> runs, List<BacklogEntry> entries) {
+        long boundary = runs.stream().mapToLong(RunRecord::boundary).max().orElseThrow();
+        Map<Boolean, List<BacklogEntry>> parts =
+                entries.stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        entry -> BacklogPages.isBehind(entry, boundary)));
+        List<BacklogEntry> tail = parts.getOrDefault(true, List.of());
+        Backlog backlog = currentBacklog(group);
+        if (backlog.pages == null) {
+            BacklogPages pages = new BacklogPages(this, group, Objects.requireNonNull(store), runs);
+            backlog.pages = pages;
+            tail.forEach(pages::add);
+            // In a cluster, messages may have been published before the group's runs were placed.
+            backlog.removeFresh(entry -> BacklogPages.isBehind(entry, boundary))
+                    .forEach(pages::add);
+        } else {
+            backlog.pages.addOlder(runs, tail);
+        }
+        list(group);
+        return parts.getOrDefault(false, List.of());
+    }
+
+    BacklogAccounting accounting() {
+        return accounting;
+    }
+
+    /** Dispatches the queues that have just been refilled. */
+    void dispatchLoaded(Group group, IndexedHeap<BacklogQueue> ready) {
+        dispatcher.dispatch(group, ready);
+        afterGrowth(group);
+    }
+
+    private void afterGrowth(Group group) {
+        list(group);
+        limiter.enforceLimits(group);
+        afterChange(group);
     }
 
     /**
@@ -116,10 +219,7 @@ public final class GroupOwner {
             end(group);
             return;
         }
-        dispatcher.dispatch(group, ready);
-        list(group);
-        limiter.enforceLimits(group);
-        afterChange(group);
+        dispatchLoaded(group, ready);
     }
 
     /**
@@ -210,6 +310,9 @@ public final class GroupOwner {
     /** The last member has left: drops the backlog. */
     public void end(Group group) {
         Backlog backlog = group.backlog;
+        if (backlog.pages != null) {
+            backlog.pages.discard(DropReason.GROUP_ENDED);
+        }
         for (BacklogQueue queue = backlog.oldest(); queue != null; queue = backlog.oldest()) {
             BacklogEntry entry = backlog.poll(queue);
             if (entry != null) {
@@ -222,13 +325,19 @@ public final class GroupOwner {
 
     /**
      * Drops up to {@code limit} of the oldest queued messages for an operator and, once none is
-     * left, those that await a retry.
+     * left, those that await a retry. A backlog that pages is dropped whole.
      *
      * @return whether queued messages remain
      */
     public boolean discard(Group group, int limit) {
         Backlog backlog = currentBacklog(group);
-        for (int i = 0; i < limit && !backlog.isEmpty(); i++) {
+        int most = limit;
+        if (backlog.pages != null) {
+            // The window must go with the pages, or older messages than theirs would remain.
+            backlog.pages.discard(DropReason.PURGED);
+            most = backlog.size();
+        }
+        for (int i = 0; i < most && !backlog.isEmpty(); i++) {
             BacklogQueue queue = Objects.requireNonNull(backlog.oldest());
             accounting.discard(
                     group, Objects.requireNonNull(backlog.poll(queue)), DropReason.PURGED);
@@ -261,10 +370,15 @@ public final class GroupOwner {
         groupsWithBacklog.forEach(group -> sizes.accept(group.quota.held()));
     }
 
-    /** Applies the overflow policy of each backlog that holds more than {@code share} bytes. */
+    /**
+     * Applies the overflow policy of each backlog that holds more than {@code share} bytes and
+     * cannot page.
+     */
     public void trim(long share) {
         for (Group group : groupsWithBacklog()) {
-            limiter.trim(group, share);
+            if (!group.isDurable() || !BacklogPages.canPage(group, store)) {
+                limiter.trim(group, share);
+            }
             afterChange(group);
         }
     }
@@ -322,7 +436,11 @@ public final class GroupOwner {
     }
 
     private void afterChange(Group group) {
-        if (group.backlog.listed && group.backlog.isEmpty() && group.backlog.retrying() == 0) {
+        if (group.backlog.pages != null) {
+            group.backlog.pages.schedule();
+        } else if (group.backlog.listed
+                && group.backlog.isEmpty()
+                && group.backlog.retrying() == 0) {
             group.backlog.listed = false;
             groupsWithBacklog.remove(group);
         }

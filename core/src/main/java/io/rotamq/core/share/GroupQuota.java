@@ -1,13 +1,20 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
+import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
 
 /**
  * A group's {@linkplain MemoryBudget#quota quota} of the node's memory. Near it publishers are
- * slowed or refused, as the overflow policy says. Used by all shards.
+ * slowed or refused, as the overflow policy says. While the backlog pages, its quota of disk
+ * replaces the default limits. Used by all shards.
  */
 final class GroupQuota {
+    /** Leaves room in the pending count for messages on their way. */
+    private static final int MAXIMUM_PAGED = 2_000_000_000;
+
     /** A backlog may always use one part in this many of the budget. */
     private static final int SMALL = 16;
 
@@ -21,8 +28,48 @@ final class GroupQuota {
     /** The fair share that the backlog last exceeded, until it has drained well below it. */
     private volatile long share = Long.MAX_VALUE;
 
+    /** The bytes that the whole backlog may hold; 0 unless it pages. Written by the owner shard. */
+    volatile long diskLimit;
+
+    private volatile long pagedMessages;
+    private volatile long pagedBytes;
+
     GroupQuota(Group group) {
         this.group = group;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the owner shard writes
+    void addPaged(long messages, long bytes) {
+        pagedMessages += messages;
+        pagedBytes += bytes;
+    }
+
+    PagedUsage paged() {
+        return new PagedUsage(pagedMessages, pagedBytes, diskLimit);
+    }
+
+    int maximumMessages(BacklogLimits limits) {
+        return isLifted(limits, BacklogLimit.MESSAGES) ? MAXIMUM_PAGED : limits.maximumMessages();
+    }
+
+    int maximumKeyMessages(BacklogLimits limits) {
+        return isLifted(limits, BacklogLimit.KEY_MESSAGES)
+                ? maximumMessages(limits)
+                : limits.maximumLaneMessages();
+    }
+
+    long maximumBytes(BacklogLimits limits) {
+        long disk = diskLimit;
+        if (disk == 0) {
+            return limits.maximumBytes();
+        }
+        return limits.fixed().contains(BacklogLimit.BYTES)
+                ? Math.min(disk, limits.maximumBytes())
+                : disk;
+    }
+
+    private boolean isLifted(BacklogLimits limits, BacklogLimit limit) {
+        return diskLimit != 0 && !limits.fixed().contains(limit);
     }
 
     /** Whether the backlog has reached that percentage of what it may hold. */
@@ -77,8 +124,13 @@ final class GroupQuota {
         return held > quota / 100 * percent;
     }
 
+    /** The bytes in memory. */
     long held() {
-        return group.pendingBytes() + (long) BacklogEntry.ENTRY * group.pending();
+        return Math.max(
+                0,
+                group.pendingBytes()
+                        - pagedBytes
+                        + BacklogEntry.ENTRY * (group.pending() - pagedMessages));
     }
 
     private boolean isOnline() {

@@ -8,6 +8,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
 import java.util.function.Consumer;
@@ -21,13 +22,19 @@ public final class MessageStore {
     private final Journal journal;
     private final IdGenerator ids;
     private final Clock clock;
+    private final Pager pager;
     private final Consumer<StoredMessage> confirmed;
 
     /**
      * @param confirmed called for each message stored by {@link #retain}, once it is committed
      */
     public MessageStore(
-            Journal journal, IdGenerator ids, Clock clock, Consumer<StoredMessage> confirmed) {
+            Journal journal,
+            IdGenerator ids,
+            Clock clock,
+            Pager pager,
+            Consumer<StoredMessage> confirmed) {
+        this.pager = pager;
         this.journal = journal;
         this.ids = ids;
         this.clock = clock;
@@ -42,6 +49,10 @@ public final class MessageStore {
         return ids;
     }
 
+    public Pager pager() {
+        return pager;
+    }
+
     /** Adds a reference to the message, and stores it if it has no other. */
     public StoredMessage retain(Message message) {
         while (true) {
@@ -51,11 +62,28 @@ public final class MessageStore {
             }
             StoredMessage fresh = StoredMessage.immediate(ids.next());
             if (message.store(known, fresh)) {
-                put(message, fresh);
-                journal.afterCommit(() -> confirmed.accept(fresh));
-                return fresh;
+                return putAndConfirm(message, fresh);
             }
         }
+    }
+
+    /** Stores a message that was loaded from a page, with one reference. */
+    public StoredMessage storeLoaded(Message message) {
+        StoredMessage fresh = StoredMessage.loaded(ids.next());
+        message.store(null, fresh);
+        return putAndConfirm(message, fresh);
+    }
+
+    /** The same for a group's backlog. */
+    MessageRef storeLoaded(Message message, Group group) {
+        StoredMessage stored = storeLoaded(message);
+        return execute(new BacklogRecord(group.toString(), stored.id(), false), stored);
+    }
+
+    private StoredMessage putAndConfirm(Message message, StoredMessage fresh) {
+        put(message, fresh);
+        journal.afterCommit(() -> confirmed.accept(fresh));
+        return fresh;
     }
 
     /** The message's stored form. */

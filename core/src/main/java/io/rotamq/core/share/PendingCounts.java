@@ -41,6 +41,14 @@ final class PendingCounts {
         BYTES.addAndGet(this, message.size());
     }
 
+    /** Counts messages on disk, all as of QoS 1; negative when they leave. */
+    void addPaged(long messages, long size) {
+        addMessages(1, (int) messages);
+        if (BYTES.addAndGet(this, size) == 0) {
+            measured(0, 0);
+        }
+    }
+
     void remove(Message message) {
         int messagesLeft = addMessages(message.qos(), -1);
         long bytesLeft = BYTES.addAndGet(this, -message.size());

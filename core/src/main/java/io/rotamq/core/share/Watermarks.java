@@ -32,7 +32,7 @@ final class Watermarks {
         if (messages == offlineMessages) {
             return;
         }
-        if (!group.roster().hasOnlineMember()) {
+        if (!group.isConsuming()) {
             offlineMessages = messages;
             offlineBytes = group.pendingBytes();
         } else if (messages < offlineMessages) {
@@ -45,23 +45,23 @@ final class Watermarks {
         boolean behind =
                 group.pending() - offlineMessages >= limits.highWater()
                         || group.pendingBytes() - offlineBytes >= highWaterBytes(limits, memory);
-        return (behind && group.roster().hasOnlineMember()) || isNearLimit(HIGH, limits, memory);
+        return (behind && group.isConsuming()) || isNearLimit(HIGH, limits, memory);
     }
 
     /** Includes messages on their way to the backlog, whose publishers are slowed too. */
     boolean isAboveLow(BacklogLimits limits, MemoryBudget memory) {
-        return group.pending() - offlineMessages > limits.lowWater()
-                || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2
-                || isNearLimit(LOW, limits, memory);
+        boolean behind =
+                group.pending() - offlineMessages > limits.lowWater()
+                        || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2;
+        return behind || isNearLimit(LOW, limits, memory);
     }
 
     /** Length of a per-key queue at which the publishers of that key are slowed. */
     int keyHigh(BacklogLimits limits) {
         int usual = usualKeyHigh(limits);
-        int nearLimit = (int) Math.max(usual, (long) limits.maximumLaneMessages() * HIGH / 100);
-        return group.roster().hasOnlineMember()
-                ? Math.min(nearLimit, usual + offlineMessages)
-                : nearLimit;
+        int nearLimit =
+                (int) Math.max(usual, (long) group.quota.maximumKeyMessages(limits) * HIGH / 100);
+        return group.isConsuming() ? Math.min(nearLimit, usual + offlineMessages) : nearLimit;
     }
 
     int keyLow(BacklogLimits limits) {
@@ -78,9 +78,11 @@ final class Watermarks {
 
     private boolean isNearLimit(int percent, BacklogLimits limits, MemoryBudget memory) {
         long messages =
-                Math.max(limits.highWater(), (long) limits.maximumMessages() * percent / 100);
+                Math.max(
+                        limits.highWater(),
+                        (long) group.quota.maximumMessages(limits) * percent / 100);
         return group.pending() >= messages
-                || group.pendingBytes() > limits.maximumBytes() / 100 * percent
+                || group.pendingBytes() > group.quota.maximumBytes(limits) / 100 * percent
                 || group.quota.isNear(percent, memory);
     }
 

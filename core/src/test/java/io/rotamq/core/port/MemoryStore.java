@@ -24,6 +24,7 @@ public final class MemoryStore implements Store {
     private long freeBytes = Long.MAX_VALUE;
     private long queuedBytes;
     private @Nullable Failure end;
+    private byte @Nullable [] unreadable;
 
     public MemoryStore() {
         this(0);
@@ -116,6 +117,11 @@ public final class MemoryStore implements Store {
     /** From now on so much of the disk is free. */
     public void setFreeBytes(long bytes) {
         freeBytes = bytes;
+    }
+
+    /** From now on every read that meets this entry fails, as with a bad block. */
+    public void makeUnreadable(byte[] key) {
+        unreadable = key;
     }
 
     /** From now on the disk does not work. */
@@ -219,6 +225,9 @@ public final class MemoryStore implements Store {
 
     private void answer(List<Entry> found, boolean more, Reading reading) {
         Failure failure = end;
+        if (found.stream().anyMatch(entry -> Arrays.equals(entry.key(), unreadable))) {
+            failure = new Failure(Failure.Cause.UNKNOWN, "checksum mismatch");
+        }
         if (failure == null) {
             reading.read(found, more);
         } else {

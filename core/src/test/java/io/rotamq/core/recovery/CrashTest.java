@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.DurableBroker.Peer;
+import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
@@ -79,11 +80,12 @@ class CrashTest {
             broker =
                     new DurableBroker(
                             new CoreSettings(
-                                    shards,
-                                    defaults.protocol(),
-                                    defaults.limits(),
-                                    defaults.sessions(),
-                                    SharingSettings.of(group)));
+                                            shards,
+                                            defaults.protocol(),
+                                            defaults.limits(),
+                                            defaults.sessions(),
+                                            SharingSettings.of(group))
+                                    .with(TinyPages.of(seed)));
             leaving = random.nextBoolean() && choice.strategy() != StrategyName.EXCLUSIVE;
             passing = random.nextBoolean() && choice.strategy() != StrategyName.EXCLUSIVE;
             members = choice.strategy() == StrategyName.EXCLUSIVE ? 1 : 1 + random.nextInt(2);
@@ -178,6 +180,7 @@ class CrashTest {
             subscribers.get(1).check();
             checkGroup();
             assertThat(broker.entries(Kind.BACKLOG)).as("backlog").isZero();
+            assertThat(broker.entries(Kind.LOG)).as("pages").isZero();
             assertThat(broker.entries(Kind.DELIVERY)).as("deliveries").isZero();
             assertThat(broker.entries(Kind.MESSAGE)).as("messages").isZero();
             assertThat(broker.entries(Kind.INBOUND)).as("inbound").isZero();

@@ -5,6 +5,7 @@ import io.rotamq.core.adoption.Fencing;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.SimRegistry;
+import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -60,19 +61,20 @@ final class Host {
             CoreSettings.Limits limits = defaults.limits();
             CoreSettings settings =
                     new CoreSettings(
-                            plan.shards(),
-                            defaults.protocol(),
-                            new CoreSettings.Limits(
-                                    limits.memory(),
-                                    limits.mailbox(),
-                                    limits.connectTimeout(),
-                                    limits.maximumSubscriptions(),
-                                    limits.maximumClientIdLength(),
-                                    limits.retainedMessages(),
-                                    limits.retainedBytes(),
-                                    0),
-                            defaults.sessions(),
-                            SharingSettings.of(plan.group()));
+                                    plan.shards(),
+                                    defaults.protocol(),
+                                    new CoreSettings.Limits(
+                                            limits.memory(),
+                                            limits.mailbox(),
+                                            limits.connectTimeout(),
+                                            limits.maximumSubscriptions(),
+                                            limits.maximumClientIdLength(),
+                                            limits.retainedMessages(),
+                                            limits.retainedBytes(),
+                                            0),
+                                    defaults.sessions(),
+                                    SharingSettings.of(plan.group()))
+                            .with(TinyPages.of(plan.seed()));
             Fencing fencing = plan.replicated() ? new Fencing(disk, registry) : null;
             Ports ports =
                     new Ports(
@@ -267,6 +269,7 @@ final class Host {
                         Store.Kind.INBOUND,
                         Store.Kind.DELIVERY,
                         Store.Kind.BACKLOG,
+                        Store.Kind.LOG,
                         Store.Kind.MESSAGE)) {
             if (disk != null) {
                 disk.forEach(kind, (_, _) -> entries[0]++);

@@ -93,13 +93,13 @@ final class KeyQueueReceiver {
             shard.groups().enqueue(group, message, ref);
             shard.memory().queued();
         } else {
-            requeue(state, new BacklogEntry(message, null, null, ref));
+            requeue(state, new BacklogEntry(message, null, null, ref), frame.seniority());
         }
-        shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id()));
+        shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id(), fresh));
     }
 
     /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
-    private void requeue(OwnershipState state, BacklogEntry pending) {
+    private void requeue(OwnershipState state, BacklogEntry pending, long seniority) {
         long identity = pending.message().identity();
         ClusterKeyLocks locks = shard.groups().keyLocks();
         boolean held = locks.isLocked(state.group, identity);
@@ -108,7 +108,11 @@ final class KeyQueueReceiver {
             // The time-out restarts as long as the previous owner's messages keep arriving.
             state.queryStartedAt = shard.now();
         }
-        shard.groups().requeue(state.group, List.of(pending));
+        if (held || seniority == Frame.Lane.RETURNED) {
+            shard.groups().requeue(state.group, List.of(pending));
+        } else {
+            shard.groups().takeOver(state.group, pending);
+        }
         if (held) {
             locks.end(state.group, identity);
         }
@@ -118,8 +122,10 @@ final class KeyQueueReceiver {
         private final Peer peer;
         private final OwnershipState state;
         private final long id;
+        private final boolean fresh;
 
-        AnswerOnCommit(Peer peer, OwnershipState state, long id) {
+        AnswerOnCommit(Peer peer, OwnershipState state, long id, boolean fresh) {
+            this.fresh = fresh;
             this.peer = peer;
             this.state = state;
             this.id = id;
@@ -127,7 +133,12 @@ final class KeyQueueReceiver {
 
         @Override
         public void committed() {
-            receiver.answer(peer, id, Verdict.ACCEPTED, credit(state, peer));
+            // Holding back a hand-over would slow no publisher.
+            receiver.answer(
+                    peer,
+                    id,
+                    Verdict.ACCEPTED,
+                    fresh ? credit(state, peer) : RemoteSession.KEY_QUEUE_WINDOW);
         }
 
         @Override

@@ -20,6 +20,9 @@ import java.util.List;
  * @param maxQueuedBytes per session
  * @param maxQueuedAge from a message's arrival; zero for no limit
  * @param memory for all sessions together, excluding their messages
+ * @param fixedLength whether the operator has set the limit on queued messages, or the overflow
+ *     policy
+ * @param fixedBytes the same for the limit on queued bytes
  */
 public record SessionSettings(
         Duration maxExpiry,
@@ -28,10 +31,33 @@ public record SessionSettings(
         long maxQueuedBytes,
         Duration maxQueuedAge,
         QueueOverflow queueOverflow,
-        long memory) {
+        long memory,
+        boolean fixedLength,
+        boolean fixedBytes) {
 
     /** The Session Expiry Interval that means "does not expire". */
     public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
+
+    /** With both limits fixed. */
+    public SessionSettings(
+            Duration maxExpiry,
+            int maxInflight,
+            int maxQueuedMessages,
+            long maxQueuedBytes,
+            Duration maxQueuedAge,
+            QueueOverflow queueOverflow,
+            long memory) {
+        this(
+                maxExpiry,
+                maxInflight,
+                maxQueuedMessages,
+                maxQueuedBytes,
+                maxQueuedAge,
+                queueOverflow,
+                memory,
+                true,
+                true);
+    }
 
     /** Which message is dropped when a session's queue is full. */
     public enum QueueOverflow {
@@ -60,13 +86,18 @@ public record SessionSettings(
                     "session.max-queued-messages",
                     NumericTypes.integer(0, 100_000_000),
                     "1000",
-                    "The maximum number of queued messages per session.");
+                    "The maximum number of queued messages per session. Unless it or"
+                        + " `queue-overflow` is set, the queue of a connected client [grows beyond"
+                        + " it](../operations/durability.md#queues-on-disk), and only stops growing"
+                        + " when the client goes offline.");
     public static final Setting<Long> MAX_QUEUED_BYTES =
             Setting.of(
                     "session.max-queued-bytes",
                     NumericTypes.size(0, 1024 * GIB),
                     "16MiB",
-                    "The maximum size of the queued messages per session.");
+                    "The maximum size of the queued messages per session. Unless it or"
+                        + " `queue-overflow` is set, a queue may use its quota of disk or, while"
+                        + " its client is connected, of memory.");
     static final Setting<Duration> MAX_QUEUED_AGE =
             Setting.of(
                     "session.max-queued-age",
@@ -110,6 +141,8 @@ public record SessionSettings(
                 values.get(MAX_QUEUED_BYTES),
                 values.get(MAX_QUEUED_AGE),
                 values.get(QUEUE_OVERFLOW),
-                values.get(MEMORY));
+                values.get(MEMORY),
+                values.isSet(MAX_QUEUED_MESSAGES) || values.isSet(QUEUE_OVERFLOW),
+                values.isSet(MAX_QUEUED_BYTES) || values.isSet(QUEUE_OVERFLOW));
     }
 }

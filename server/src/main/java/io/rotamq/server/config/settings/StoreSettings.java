@@ -7,8 +7,11 @@ import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
  * @param writeBuffers off-heap memory for writes that are not yet flushed
  * @param blockCache off-heap memory for blocks that were read
  * @param cold the cold tier of streams
+ * @param queueBytes the disk space for long queues; {@link #QUARTER_OF_DISK} unless it is set
  */
 public record StoreSettings(
         boolean enabled,
@@ -28,7 +32,23 @@ public record StoreSettings(
         long queue,
         long writeBuffers,
         long blockCache,
-        ColdTierSettings cold) {
+        ColdTierSettings cold,
+        long queueBytes) {
+    /** Stands for the default of {@link #queueBytes}, which depends on the disk. */
+    public static final long QUARTER_OF_DISK = -1;
+
+    /** With the default space for queues. */
+    public StoreSettings(
+            boolean enabled,
+            Sync sync,
+            long reserve,
+            long queue,
+            long writeBuffers,
+            long blockCache,
+            ColdTierSettings cold) {
+        this(enabled, sync, reserve, queue, writeBuffers, blockCache, cold, QUARTER_OF_DISK);
+    }
+
     /** Without a cold tier. */
     public StoreSettings(
             boolean enabled,
@@ -75,6 +95,15 @@ public record StoreSettings(
                     "64MiB",
                     "The maximum size of pending disk writes. Above it, the broker waits for the"
                             + " disk.");
+    static final Setting<Long> QUEUE_BYTES =
+            Setting.of(
+                    "storage.queues.max-bytes",
+                    new SizeOrAuto(NumericTypes.size(0, 1024 * 1024 * GIB)),
+                    "auto",
+                    "The disk space for the [long"
+                        + " queues](../operations/durability.md#queues-on-disk) of persistent"
+                        + " sessions and groups. Each gets a quota of it. `auto`: a quarter of the"
+                        + " disk. 0: queues stay in memory.");
     static final Setting<Long> WRITE_BUFFERS =
             Setting.of(
                     "storage.write-buffers",
@@ -98,6 +127,7 @@ public record StoreSettings(
                                             SYNC,
                                             RESERVE,
                                             QUEUE,
+                                            QUEUE_BYTES,
                                             WRITE_BUFFERS,
                                             BLOCK_CACHE),
                                     ColdTierSettings.ALL.stream())
@@ -111,6 +141,26 @@ public record StoreSettings(
                 values.get(QUEUE),
                 values.get(WRITE_BUFFERS),
                 values.get(BLOCK_CACHE),
-                ColdTierSettings.of(values));
+                ColdTierSettings.of(values),
+                values.get(QUEUE_BYTES));
+    }
+
+    private record SizeOrAuto(ValueType<Long> size) implements ValueType<Long> {
+        @Override
+        public Long parse(String text, Path base) throws InvalidValue {
+            return text.strip().equalsIgnoreCase("auto")
+                    ? Long.valueOf(QUARTER_OF_DISK)
+                    : size.parse(text, base);
+        }
+
+        @Override
+        public String allowed() {
+            return size.allowed() + ", or auto";
+        }
+
+        @Override
+        public String show(Long value) {
+            return value == QUARTER_OF_DISK ? "auto" : size.show(value);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.server.config.sharing;
 import static io.rotamq.server.config.parser.NumericTypes.GIB;
 
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
@@ -17,9 +18,11 @@ import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The options of share groups, as the default for all groups or in a rule. */
 public final class GroupOptions {
@@ -191,9 +194,29 @@ public final class GroupOptions {
                         values.get(BACKLOG_MAX_BYTES),
                         Math.min(values.get(BACKLOG_MAX_LANE_MESSAGES), maximum),
                         Math.min(values.get(BACKLOG_HIGH_WATER), maximum),
-                        values.get(BACKLOG_SLOW_LIMIT).toMillis()),
+                        values.get(BACKLOG_SLOW_LIMIT).toMillis(),
+                        fixedLimits(values)),
                 values.get(MAX_MEMBERS),
                 RetryOptions.policy(values),
                 RetryOptions.delivery(values));
+    }
+
+    /** An overflow policy that is set applies at the default limits too. */
+    private static Set<BacklogLimit> fixedLimits(Values values) {
+        Set<BacklogLimit> fixed = EnumSet.noneOf(BacklogLimit.class);
+        Map.of(
+                        BacklogLimit.MESSAGES,
+                        BACKLOG_MAX_MESSAGES,
+                        BacklogLimit.BYTES,
+                        BACKLOG_MAX_BYTES,
+                        BacklogLimit.KEY_MESSAGES,
+                        BACKLOG_MAX_LANE_MESSAGES)
+                .forEach(
+                        (limit, setting) -> {
+                            if (values.isSet(setting) || values.isSet(BACKLOG_OVERFLOW)) {
+                                fixed.add(limit);
+                            }
+                        });
+        return Set.copyOf(fixed);
     }
 }

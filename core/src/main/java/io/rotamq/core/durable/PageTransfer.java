@@ -1,0 +1,56 @@
+package io.rotamq.core.durable;
+
+import io.rotamq.core.port.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link SessionSnapshot} says about paged messages, which follow their session in batches.
+ * Internal.
+ *
+ * @param ahead in a manifest, how many of the snapshot's deliveries precede the runs
+ * @param runs in a manifest, those to await, in order; in a batch, the one that it continues
+ */
+public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
+    /** The ordinals are sent, so the order must never change. */
+    public enum Type {
+        MANIFEST,
+        /** Messages of a run that a manifest announced; none ends the run. */
+        BATCH,
+        /** The same, but the receiver may never have had the manifest. */
+        UNANNOUNCED_BATCH
+    }
+
+    /** A run, and the ordinal of its next message. */
+    public record Cursor(long token, long ordinal) {}
+
+    @SuppressWarnings("EnumOrdinal") // its order is part of the format
+    List<Long> numbers() {
+        List<Long> numbers = new ArrayList<>(List.of((long) type.ordinal(), (long) ahead));
+        for (Cursor run : runs) {
+            numbers.add(run.token());
+            numbers.add(run.ordinal());
+        }
+        return numbers;
+    }
+
+    /** Null if there are no numbers. */
+    static @Nullable PageTransfer of(List<Long> numbers) {
+        if (numbers.isEmpty()) {
+            return null;
+        }
+        long type = numbers.getFirst();
+        if (numbers.size() < 4
+                || numbers.size() % 2 != 0
+                || type < 0
+                || type >= Type.values().length) {
+            throw new StoreException("the pages of a session snapshot are damaged");
+        }
+        List<Cursor> runs = new ArrayList<>();
+        for (int i = 2; i < numbers.size(); i += 2) {
+            runs.add(new Cursor(numbers.get(i), numbers.get(i + 1)));
+        }
+        return new PageTransfer(Type.values()[(int) type], numbers.get(1).intValue(), runs);
+    }
+}

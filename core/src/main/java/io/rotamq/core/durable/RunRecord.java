@@ -1,0 +1,127 @@
+package io.rotamq.core.durable;
+
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Store.Kind;
+
+/**
+ * The summary of a run: a sequence of one queue's messages on disk. It is all that recovery reads
+ * of them. Stored as a backlog record of a later format, so that a release without paging refuses
+ * the store instead of ignoring the messages. Internal.
+ *
+ * @param rank orders the runs of a queue; the one with {@link #LAST} takes new messages
+ * @param boundary tells the queue's other records that precede its pages from those that follow
+ * @param source in a group's run, the key rule that selected its messages; in a session's, the
+ *     token of the other node's run that still fills it; otherwise 0
+ * @param expected the next ordinal of that other node's run
+ * @param token names the run to other nodes
+ */
+public record RunRecord(
+        long id,
+        Owner owner,
+        long rank,
+        long boundary,
+        long source,
+        long expected,
+        long token,
+        Extent extent) {
+    public static final long LAST = Long.MAX_VALUE;
+
+    private static final int VERSION = 2;
+
+    /** Whose messages they are. The ordinals are stored, so the order must never change. */
+    public enum Type {
+        GROUP,
+        SESSION,
+        /** Of a session that has migrated; its new owner awaits them. */
+        MIGRATED,
+        /** Of a stale copy of a session; its owner may know nothing of them. */
+        STALE
+    }
+
+    /**
+     * The queue of a run.
+     *
+     * @param name the group as {@code $share/...}, or the client identifier
+     * @param session the session's id; otherwise 0
+     */
+    public record Owner(Type type, String name, long session) {}
+
+    /**
+     * The messages that remain; ends are exclusive.
+     *
+     * @param firstArrival no greater than the first message's arrival number
+     */
+    public record Extent(
+            long firstOffset,
+            long endOffset,
+            long firstOrdinal,
+            long endOrdinal,
+            long firstArrival,
+            long lastArrival) {
+        public static final Extent EMPTY = new Extent(0, 0, 0, 0, 0, 0);
+
+        public long messages() {
+            return endOrdinal - firstOrdinal;
+        }
+    }
+
+    public RunRecord withOwner(Owner next) {
+        return new RunRecord(id, next, rank, boundary, source, expected, token, extent);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // its order is part of the format
+    public void put(Batch batch) {
+        batch.put(Kind.BACKLOG).u8(0).u64(id).value().u8(VERSION).u8(owner.type().ordinal());
+        RecordFields.text(batch, owner.name());
+        batch.varint(owner.session())
+                .varint(rank)
+                .varint(boundary)
+                .varint(source)
+                .varint(expected)
+                .varint(token);
+        batch.varint(extent.firstOffset()).varint(extent.endOffset());
+        batch.varint(extent.firstOrdinal()).varint(extent.endOrdinal());
+        batch.varint(extent.firstArrival()).varint(extent.lastArrival()).end();
+    }
+
+    /** Deletes the summary and the remaining messages. */
+    public void delete(Batch batch) {
+        batch.delete(Kind.BACKLOG).u8(0).u64(id).end();
+        if (extent.messages() > 0) {
+            batch.deleteRange(Kind.LOG, PageRecord.key(id, 0), PageRecord.key(id + 1, 0));
+        }
+    }
+
+    /** Tells its key from that of a {@link BacklogRecord}, which begins with a name. */
+    public static boolean isKey(byte[] key) {
+        return key.length == 1 + Long.BYTES;
+    }
+
+    public static RunRecord read(byte[] key, byte[] value) {
+        RecordReader name = RecordReader.key(Kind.BACKLOG, key);
+        name.u8();
+        RecordReader in = RecordReader.value(Kind.BACKLOG, value, VERSION);
+        int type = in.u8();
+        if (type >= Type.values().length) {
+            throw in.damaged();
+        }
+        RunRecord record =
+                new RunRecord(
+                        name.u64(),
+                        new Owner(Type.values()[type], in.text(), in.varint()),
+                        in.varint(),
+                        in.varint(),
+                        in.varint(),
+                        in.varint(),
+                        in.varint(),
+                        new Extent(
+                                in.varint(),
+                                in.varint(),
+                                in.varint(),
+                                in.varint(),
+                                in.varint(),
+                                in.varint()));
+        in.end();
+        return record;
+    }
+}

@@ -1,0 +1,251 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.MessageRecord;
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.durable.PageTransfer;
+import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the paged messages of sessions that have left this node to their owners, a page at a time.
+ * A page stays on disk until the owner has committed it, and the owner recognises a repeated one by
+ * its ordinals. Also remembers what the receiving side needs across sessions. Owned by a shard.
+ * Internal.
+ */
+public final class PageForwarding {
+    private static final int MAXIMUM_IN_FLIGHT = 16;
+
+    /**
+     * How long a session must be missing before its messages are dropped: views of the registry
+     * lag.
+     */
+    private static final long GONE_MILLIS = 10_000;
+
+    private final Pager pager;
+    private final Deque<Forwarder> waiting = new ArrayDeque<>();
+
+    /** The tokens of other nodes' runs that their sessions here no longer wait for. */
+    private final Set<Long> overdue = new HashSet<>();
+
+    private @Nullable Transport transport;
+    private int active;
+    private int inFlight;
+    private long lastReceived;
+
+    /** How a batch ended. */
+    public enum Outcome {
+        ACCEPTED,
+        RETRY,
+        /** The session exists nowhere. */
+        GONE
+    }
+
+    /** Takes a batch to the current owner of its session. */
+    public interface Transport {
+        /** Calls {@code outcome} later, on this shard. */
+        void send(SessionSnapshot batch, Consumer<Outcome> outcome);
+    }
+
+    PageForwarding(Pager pager) {
+        this.pager = pager;
+    }
+
+    /** Before the shard runs. Without a transport, every session counts as gone. */
+    public void connect(Transport next) {
+        transport = next;
+    }
+
+    public boolean isIdle() {
+        return active == 0;
+    }
+
+    /** Sends a run that belongs to no local session. */
+    public void start(RunRecord run) {
+        active++;
+        Forwarder forwarder = new Forwarder(run.owner());
+        forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(run));
+    }
+
+    /** A batch has arrived, so other nodes are still sending. */
+    public void received() {
+        lastReceived = pager.clock().millis();
+    }
+
+    public long lastReceived() {
+        return lastReceived;
+    }
+
+    public Set<Long> overdue() {
+        return overdue;
+    }
+
+    private void startWaiting() {
+        while (inFlight < MAXIMUM_IN_FLIGHT && !waiting.isEmpty()) {
+            inFlight++;
+            waiting.remove().begin();
+        }
+    }
+
+    private enum Stage {
+        IDLE,
+        WAITING,
+        READING,
+        SENDING,
+        /** Until the next tick. */
+        BACKING_OFF
+    }
+
+    private final class Forwarder implements PagedQueue.Host<Void> {
+        private final RunRecord.Owner owner;
+        private @Nullable PagedQueue<Void> queue;
+        private Stage stage = Stage.IDLE;
+        private long goneSince = Long.MAX_VALUE;
+
+        Forwarder(RunRecord.Owner owner) {
+            this.owner = owner;
+        }
+
+        private PagedQueue<Void> queue() {
+            return Objects.requireNonNull(queue);
+        }
+
+        @Override
+        public void spill(Void entry, PageRun run) {
+            throw new IllegalStateException("a forwarded run has no tail");
+        }
+
+        @Override
+        public @Nullable StoredMessage stored(Void entry) {
+            return null;
+        }
+
+        @Override
+        public void refill() {
+            if (stage == Stage.READING && !queue().last().reading) {
+                end(Stage.BACKING_OFF); // nothing could be read
+            } else if (stage == Stage.IDLE) {
+                stage = Stage.WAITING;
+                waiting.add(this);
+                startWaiting();
+            }
+        }
+
+        void begin() {
+            if (queue().last().isEmpty()) {
+                // Separate from the last page, so that repeating it is harmless.
+                read(queue().last(), List.of());
+            } else {
+                stage = Stage.READING;
+                queue().request(queue().last());
+            }
+        }
+
+        @Override
+        public long wanted(PageRun run) {
+            return pager.budget().pageBytes();
+        }
+
+        @Override
+        public void read(PageRun run, List<PageRecord> page) {
+            stage = Stage.SENDING;
+            Transport to = transport;
+            if (to == null) {
+                pager.execute(() -> answered(page, Outcome.GONE));
+                return;
+            }
+            SessionSnapshot batch = batch(run, page);
+            // After a crash, no page may be repeated for a run that the owner has closed.
+            pager.journal().afterCommit(() -> to.send(batch, outcome -> answered(page, outcome)));
+        }
+
+        private SessionSnapshot batch(PageRun run, List<PageRecord> page) {
+            List<MessageRecord> messages = new ArrayList<>();
+            List<DeliveryRecord> deliveries = new ArrayList<>();
+            for (PageRecord record : page) {
+                long number = messages.size() + 1L;
+                messages.add(new MessageRecord(number, record.content(), record.identity()));
+                deliveries.add(
+                        new DeliveryRecord(
+                                SessionSnapshot.SESSION,
+                                number,
+                                number,
+                                Objects.requireNonNull(record.options()),
+                                "",
+                                DeliveryRecord.Stage.QUEUED,
+                                0));
+            }
+            boolean announced = owner.type() == RunRecord.Type.MIGRATED;
+            return new SessionSnapshot(
+                    new SessionRecord(
+                            SessionSnapshot.SESSION,
+                            owner.name(),
+                            0,
+                            0,
+                            null,
+                            announced ? MigrationState.TRANSFERRED : MigrationState.LOCAL),
+                    List.of(),
+                    List.of(),
+                    messages,
+                    deliveries,
+                    SessionSnapshot.History.NONE,
+                    new PageTransfer(
+                            announced
+                                    ? PageTransfer.Type.BATCH
+                                    : PageTransfer.Type.UNANNOUNCED_BATCH,
+                            0,
+                            List.of(run.cursor())));
+        }
+
+        private void answered(List<PageRecord> page, Outcome outcome) {
+            long now = pager.clock().millis();
+            goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
+            boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
+            if (gone || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
+                active--;
+                queue().close(DropReason.SESSION_ENDED);
+            } else if (outcome == Outcome.ACCEPTED) {
+                queue().remove(queue().last(), page);
+                queue().schedule();
+            }
+            end(outcome == Outcome.ACCEPTED ? Stage.IDLE : Stage.BACKING_OFF);
+        }
+
+        private void end(Stage next) {
+            stage = next;
+            inFlight--;
+            startWaiting();
+        }
+
+        @Override
+        public void dropped(DropReason reason, long messages) {
+            pager.meter()
+                    .drop(
+                            reason,
+                            messages,
+                            LogSubject.of("client", owner.name()),
+                            "its session moved to another node");
+        }
+
+        @Override
+        public void tick() {
+            if (stage == Stage.BACKING_OFF) {
+                stage = Stage.IDLE;
+            }
+        }
+    }
+}

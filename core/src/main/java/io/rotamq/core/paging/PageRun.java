@@ -1,0 +1,105 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.PageTransfer;
+import io.rotamq.core.durable.RunRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sequence of one queue's messages on disk: appended at its end, and removed from its start. Its
+ * {@link RunRecord} describes the fields. Owned by the queue's shard. Internal.
+ */
+public final class PageRun {
+    final long id;
+    final long rank;
+    final long token;
+
+    long firstOffset;
+    long endOffset;
+    long firstOrdinal;
+    long endOrdinal;
+    long firstArrival;
+    long lastArrival;
+    long source;
+    long expected;
+
+    /** The ordering key of all its messages, if they have one and it is known. */
+    @Nullable Object key;
+
+    /** Whether a read is queued or in progress. */
+    boolean reading;
+
+    /** Whether its record is out of date. */
+    boolean changed;
+
+    boolean removed;
+
+    /** Null unless its latest read failed. */
+    @Nullable ReadFailure failure;
+
+    PageRun(RunRecord record) {
+        RunRecord.Extent extent = record.extent();
+        this.id = record.id();
+        this.rank = record.rank();
+        this.token = record.token();
+        this.source = record.source();
+        this.expected = record.expected();
+        this.firstOffset = extent.firstOffset();
+        this.endOffset = extent.endOffset();
+        this.firstOrdinal = extent.firstOrdinal();
+        this.endOrdinal = extent.endOrdinal();
+        this.firstArrival = extent.firstArrival();
+        this.lastArrival = extent.lastArrival();
+    }
+
+    RunRecord record(RunRecord.Owner owner, long boundary) {
+        return new RunRecord(
+                id,
+                owner,
+                rank,
+                boundary,
+                source,
+                expected,
+                token,
+                new RunRecord.Extent(
+                        firstOffset,
+                        endOffset,
+                        firstOrdinal,
+                        endOrdinal,
+                        firstArrival,
+                        lastArrival));
+    }
+
+    public boolean isEmpty() {
+        return messages() == 0;
+    }
+
+    public long messages() {
+        return endOrdinal - firstOrdinal;
+    }
+
+    public long bytes() {
+        return endOffset - firstOffset;
+    }
+
+    public long averageSize() {
+        return Math.max(1, bytes() / Math.max(1, messages()));
+    }
+
+    /** Where another node would continue it. */
+    public PageTransfer.Cursor cursor() {
+        return new PageTransfer.Cursor(token, firstOrdinal);
+    }
+
+    public long source() {
+        return source;
+    }
+
+    public long expected() {
+        return expected;
+    }
+
+    /** Null for a run of mixed keys. */
+    public @Nullable Object key() {
+        return key;
+    }
+}

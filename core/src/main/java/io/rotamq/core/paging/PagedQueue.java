@@ -1,0 +1,370 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a long queue that is behind its resident head: runs on disk, then a tail in memory. A
+ * session or group has one only while it pages. Owned by their shard. Internal.
+ *
+ * <p>A message stays in the tail, with its ordinary records, until its publish is committed. Then
+ * one batch appends it to the last run and deletes those records. Loading does the reverse, so the
+ * head obeys the same rules as a queue that never paged.
+ *
+ * @param <T> the queue's entries
+ */
+public final class PagedQueue<T> {
+    final Pager pager;
+    final Host<T> host;
+
+    /** Whether the pager lists it for {@link #service}. */
+    boolean scheduled;
+
+    private final RunRecord.Owner owner;
+    private final long boundary;
+
+    /** By rank, except that new ones are added just before the last. */
+    private final List<PageRun> runs = new ArrayList<>(1);
+
+    private final Deque<T> tail = new ArrayDeque<>(1);
+    private long messages;
+    private long bytes;
+
+    /** The latest result of {@link #byteLimit}. */
+    private long granted = Long.MAX_VALUE;
+
+    private boolean closed;
+
+    /**
+     * The queue's head. It must not flush the journal in the middle of moving a message.
+     *
+     * @param <T> its entries
+     */
+    public interface Host<T> {
+        /**
+         * {@linkplain PagedQueue#append Appends} a tail entry to the run, and deletes its records.
+         */
+        void spill(T entry, PageRun run);
+
+        /** The stored message of a tail entry; null if it has none. */
+        @Nullable StoredMessage stored(T entry);
+
+        /** Whether the runs must stay as they are. */
+        default boolean isFrozen() {
+            return false;
+        }
+
+        /** Requests reads if the head is short, or ends paging if nothing is left on disk. */
+        void refill();
+
+        /** How many bytes of the run to read, now that its turn has come; 0 for none. */
+        long wanted(PageRun run);
+
+        /**
+         * The first messages of the run, which stay there until they are {@linkplain
+         * PagedQueue#remove removed}.
+         */
+        void read(PageRun run, List<PageRecord> page);
+
+        /** The runs have grown or shrunk by this much. */
+        default void resized(long messages, long bytes) {}
+
+        /** Counts messages that were removed from the runs unread. */
+        void dropped(DropReason reason, long messages);
+
+        /** Called once a second. */
+        default void tick() {}
+    }
+
+    /** Begins to page. */
+    public static <T> PagedQueue<T> begin(
+            Pager pager, Host<T> host, RunRecord.Owner owner, long boundary) {
+        RunRecord last = pager.newRun(owner, RunRecord.LAST, boundary);
+        last.put(pager.journal().record());
+        return restore(pager, host, List.of(last));
+    }
+
+    /** Continues with stored runs. */
+    public static <T> PagedQueue<T> restore(Pager pager, Host<T> host, List<RunRecord> records) {
+        List<RunRecord> sorted =
+                records.stream()
+                        .sorted(
+                                Comparator.comparingLong(RunRecord::rank)
+                                        .thenComparingLong(RunRecord::id))
+                        .toList();
+        PagedQueue<T> queue = new PagedQueue<>(pager, host, sorted.getLast());
+        sorted.forEach(record -> queue.runs.add(queue.count(record)));
+        pager.add(queue);
+        return queue;
+    }
+
+    private PagedQueue(Pager pager, Host<T> host, RunRecord last) {
+        this.pager = pager;
+        this.host = host;
+        this.owner = last.owner();
+        this.boundary = last.boundary();
+    }
+
+    private PageRun count(RunRecord record) {
+        PageRun run = new PageRun(record);
+        resize(run.messages(), run.bytes());
+        return run;
+    }
+
+    private void resize(long count, long size) {
+        messages += count;
+        bytes += size;
+        assert messages >= 0 && bytes >= 0 : "a paged message was removed twice";
+        pager.budget().add(count, size);
+        host.resized(count, size);
+    }
+
+    RunRecord.Owner owner() {
+        return owner;
+    }
+
+    /** See {@link RunRecord#boundary}. */
+    public long boundary() {
+        return boundary;
+    }
+
+    /** The messages on disk. */
+    public long messages() {
+        return messages;
+    }
+
+    /** The bytes on disk. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Must not be changed. */
+    public List<PageRun> runs() {
+        return runs;
+    }
+
+    /** The run that takes the tail. */
+    public PageRun last() {
+        return runs.getLast();
+    }
+
+    /** After adding to it, call {@link #schedule}. */
+    public Deque<T> tail() {
+        return tail;
+    }
+
+    /** Whether a message on disk may have arrived before {@code arrival}. */
+    public boolean hasOlder(long arrival) {
+        return runs.stream().anyMatch(run -> !run.isEmpty() && run.firstArrival < arrival);
+    }
+
+    /** The bytes at which the whole queue counts as full. */
+    public long quota(boolean online) {
+        return Math.max(pager.budget().quota(bytes, online), pager.budget().residentBytes());
+    }
+
+    /**
+     * The bytes that the whole queue may hold after an addition. A quota that has shrunk stops its
+     * growth, but takes nothing away.
+     *
+     * @param held the bytes before that addition
+     */
+    public long byteLimit(long held, boolean online) {
+        granted = Math.max(quota(online), Math.min(granted, held));
+        return granted;
+    }
+
+    /** Lets it keep messages that another node had accepted, even beyond its quota. */
+    public void grantAll() {
+        granted = Long.MAX_VALUE;
+    }
+
+    /** Adds an empty run that is read before the last. */
+    public PageRun addRun(long rank, long source, long expected) {
+        RunRecord fresh = pager.newRun(owner, rank, boundary);
+        return addRun(
+                new RunRecord(
+                        fresh.id(),
+                        owner,
+                        rank,
+                        boundary,
+                        source,
+                        expected,
+                        fresh.token(),
+                        fresh.extent()));
+    }
+
+    PageRun addRun(RunRecord record) {
+        PageRun run = count(record);
+        runs.add(runs.size() - 1, run);
+        save(run);
+        return run;
+    }
+
+    /** Changes {@link RunRecord#source} and {@link RunRecord#expected}. */
+    public void source(PageRun run, long source, long expected) {
+        run.source = source;
+        run.expected = expected;
+        save(run);
+    }
+
+    /** Deletes a run, with any messages that it has. */
+    public void removeRun(PageRun run) {
+        runs.remove(run);
+        run.record(owner, boundary).delete(pager.journal().record());
+        forget(run);
+    }
+
+    private void forget(PageRun run) {
+        run.removed = true;
+        resize(-run.messages(), -run.bytes());
+    }
+
+    /** Writes a message to a run. Call {@link #saveChanges} before the journal is flushed. */
+    public void append(PageRun run, Message message, DeliveryRecord.@Nullable Options options) {
+        PageRecord.Position position =
+                new PageRecord.Position(run.id, run.endOffset, run.endOrdinal, message.size());
+        new PageRecord(position, message.content(pager.clock()), message.identity(), options)
+                .put(pager.journal().record());
+        run.lastArrival = Math.max(run.lastArrival, message.arrival());
+        run.firstArrival = run.isEmpty() ? message.arrival() : run.firstArrival;
+        run.endOffset += position.size();
+        run.endOrdinal++;
+        run.changed = true;
+        resize(1, position.size());
+        pager.meter().count(Counter.PAGED_OUT);
+    }
+
+    /** Deletes the first messages of a run, as they were read. */
+    public void remove(PageRun run, List<PageRecord> first) {
+        if (first.isEmpty()) {
+            return;
+        }
+        assert first.getFirst().position().ordinal() == run.firstOrdinal
+                : "the page is out of date";
+        first.forEach(record -> record.position().delete(pager.journal().record()));
+        PageRecord.Position end = first.getLast().position();
+        run.firstArrival = first.getLast().content().arrival();
+        advance(run, end.offset() + end.size(), end.ordinal() + 1);
+        pager.meter().add(Counter.PAGED_IN, first.size());
+    }
+
+    /** Gives up what precedes that position; {@code ordinal} stays if it is unknown. */
+    void skip(PageRun run, long offset, long ordinal) {
+        long lost = ordinal - run.firstOrdinal;
+        pager.journal()
+                .record()
+                .deleteRange(
+                        Store.Kind.LOG, PageRecord.key(run.id, 0), PageRecord.key(run.id, offset));
+        advance(run, offset, ordinal);
+        host.dropped(DropReason.UNREADABLE, lost);
+    }
+
+    private void advance(PageRun run, long offset, long ordinal) {
+        resize(run.firstOrdinal - ordinal, run.firstOffset - offset);
+        run.firstOffset = offset;
+        run.firstOrdinal = ordinal;
+        save(run);
+    }
+
+    /** Writes the run's record if messages were appended since it was written last. */
+    public void saveChanges(PageRun run) {
+        if (run.changed) {
+            save(run);
+        }
+    }
+
+    private void save(PageRun run) {
+        run.changed = false;
+        run.record(owner, boundary).put(pager.journal().record());
+    }
+
+    /** Asks for a call of {@link Host#read}, unless one is due or the run is empty. */
+    public void request(PageRun run) {
+        ReadFailure failure = run.failure;
+        if (!run.reading && !run.isEmpty() && (failure == null || !failure.isWaiting())) {
+            run.reading = true;
+            pager.read(new PageRead(this, run));
+        }
+    }
+
+    /** Has the tail spilled and the head refilled soon, outside the current call. */
+    public void schedule() {
+        if (!scheduled && !closed) {
+            scheduled = true;
+            pager.schedule(this);
+        }
+    }
+
+    /** False if it must be called again after a commit. */
+    boolean service() {
+        if (closed || host.isFrozen()) {
+            return true;
+        }
+        host.refill();
+        if (closed || tail.isEmpty() || !pager.canSpill()) {
+            return true;
+        }
+        while (!tail.isEmpty()
+                && pager.canSpill()
+                && pager.mayWrite(host.stored(tail.getFirst()))) {
+            host.spill(tail.removeFirst(), last());
+        }
+        saveChanges(last());
+        host.refill();
+        return closed || tail.isEmpty() || !pager.canSpill();
+    }
+
+    void tick() {
+        if (closed) {
+            return;
+        }
+        for (PageRun run : runs) {
+            if (run.failure != null) {
+                run.failure.resume();
+            }
+        }
+        host.tick();
+        schedule();
+    }
+
+    /** Ends paging, and drops what is on disk. The caller disposes of the tail. */
+    public void close(DropReason reason) {
+        long lost = messages;
+        release().forEach(record -> record.delete(pager.journal().record()));
+        host.dropped(reason, lost);
+    }
+
+    /** Ends paging, with nothing on disk. The caller moves the tail to the head. */
+    public void close() {
+        assert messages == 0 : "paged messages would be lost";
+        close(DropReason.UNREADABLE);
+    }
+
+    /**
+     * Ends paging here, and has the runs sent to the session's owner. The caller keeps the tail.
+     */
+    public void forward(RunRecord.Type type) {
+        pager.forward(release(), type, pager.journal()::record);
+    }
+
+    private List<RunRecord> release() {
+        closed = true;
+        pager.remove(this);
+        List<RunRecord> records = runs.stream().map(run -> run.record(owner, boundary)).toList();
+        runs.forEach(this::forget);
+        return records;
+    }
+}

@@ -1,0 +1,225 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.Content;
+import io.rotamq.core.durable.IdGenerator;
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules the writes and reads of one shard's paged queues, so that neither holds much memory
+ * however many queues there are. Owned by the shard. Internal.
+ */
+public final class Pager {
+    private static final int MAXIMUM_READS = 16;
+
+    /** Spilling waits while so many bytes are not yet submitted to the store. */
+    private static final int MAXIMUM_BATCH = 1 << 20;
+
+    /** Spreads the salts, so that the tokens of two nodes are far apart. */
+    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
+
+    private final Context context;
+    private final Journal journal;
+    private final Store store;
+    private final IdGenerator ids;
+    private final PageBudget budget;
+    private final PageForwarding forwarding = new PageForwarding(this);
+
+    private final Set<PagedQueue<?>> queues = new LinkedHashSet<>();
+    private final Deque<PagedQueue<?>> scheduled = new ArrayDeque<>();
+    private final Set<PagedQueue<?>> awaitingCommit = new LinkedHashSet<>();
+    private final Deque<PageRead> reads = new ArrayDeque<>();
+    private int reading;
+    private boolean posted;
+    private boolean awaitsJournal;
+
+    /**
+     * What a pager needs from its shard.
+     *
+     * @param mailbox runs a task on the shard; any thread
+     * @param identities supplies cluster identities; 0 on a standalone node
+     * @param salt differs between the nodes of a cluster
+     */
+    public record Context(
+            int shard,
+            Clock clock,
+            Meter meter,
+            Consumer<Runnable> mailbox,
+            LongSupplier identities,
+            long salt) {}
+
+    public Pager(
+            Context context, Journal journal, Store store, IdGenerator ids, PageBudget budget) {
+        this.context = context;
+        this.journal = journal;
+        this.store = store;
+        this.ids = ids;
+        this.budget = budget;
+    }
+
+    public PageBudget budget() {
+        return budget;
+    }
+
+    public PageForwarding forwarding() {
+        return forwarding;
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    public Clock clock() {
+        return context.clock();
+    }
+
+    public Meter meter() {
+        return context.meter();
+    }
+
+    void execute(Runnable task) {
+        context.mailbox().accept(task);
+    }
+
+    /** Whether a queue may begin to page. */
+    public boolean canPage() {
+        return budget.isEnabled() && canSpill();
+    }
+
+    /** Whether the disk has room. Without a quorum, writes only wait. */
+    public boolean canSpill() {
+        return budget.hasRoom() && (journal.accepts() || journal.isUnavailable());
+    }
+
+    /** The message of a record, which is not stored anywhere else. */
+    public Message message(PageRecord record) {
+        Content content = record.content();
+        long identity =
+                record.identity() == 0 ? context.identities().getAsLong() : record.identity();
+        return Message.restored(
+                content, content.publish(), new Publisher(content.publisher()), identity, clock());
+    }
+
+    /** A rank before those of all earlier runs. */
+    long newestFirst() {
+        return -ids.next();
+    }
+
+    RunRecord newRun(RunRecord.Owner owner, long rank, long boundary) {
+        long id = ids.next();
+        long token = (context.salt() * GOLDEN_RATIO + id) << 1 | 1;
+        return new RunRecord(id, owner, rank, boundary, 0, 0, token, RunRecord.Extent.EMPTY);
+    }
+
+    /** Has a session's runs sent to its owner on another node, and records that. */
+    public void forward(List<RunRecord> runs, RunRecord.Type type, Supplier<Batch> batch) {
+        for (RunRecord run : runs) {
+            RunRecord next = run.withOwner(new RunRecord.Owner(type, run.owner().name(), 0));
+            if (run.extent().messages() == 0) {
+                run.delete(batch.get());
+            } else {
+                next.put(batch.get());
+                forwarding.start(next);
+            }
+        }
+    }
+
+    void add(PagedQueue<?> queue) {
+        queues.add(queue);
+        queue.schedule();
+    }
+
+    void remove(PagedQueue<?> queue) {
+        queues.remove(queue);
+        awaitingCommit.remove(queue);
+    }
+
+    void schedule(PagedQueue<?> queue) {
+        scheduled.add(queue);
+        if (!posted) {
+            posted = true;
+            execute(this::serviceQueues);
+        }
+    }
+
+    private void serviceQueues() {
+        posted = false;
+        for (int left = scheduled.size(); left > 0; left--) {
+            PagedQueue<?> queue = scheduled.remove();
+            queue.scheduled = false;
+            if (!queue.service()) {
+                awaitingCommit.add(queue);
+            }
+        }
+    }
+
+    /**
+     * Whether a message may be spilled now; if not, {@link #committed} follows. An uncommitted
+     * publish must be able to vanish in a crash, which a page cannot.
+     */
+    boolean mayWrite(@Nullable StoredMessage stored) {
+        if (journal.openBytes() < MAXIMUM_BATCH) {
+            return stored == null
+                    || stored.isConfirmed()
+                    || !stored.notifyOnCommit(context.shard());
+        }
+        if (!awaitsJournal) {
+            awaitsJournal = true;
+            journal.afterSubmit(() -> execute(this::submitted));
+        }
+        return false;
+    }
+
+    private void submitted() {
+        awaitsJournal = false;
+        committed();
+    }
+
+    /** Resumes the queues that wait to spill. */
+    public void committed() {
+        if (!awaitingCommit.isEmpty()) {
+            awaitingCommit.forEach(PagedQueue::schedule);
+            awaitingCommit.clear();
+        }
+    }
+
+    void read(PageRead read) {
+        reads.add(read);
+        startReads();
+    }
+
+    void readFinished() {
+        reading--;
+        startReads();
+    }
+
+    private void startReads() {
+        while (reading < MAXIMUM_READS && !reads.isEmpty()) {
+            if (reads.remove().start(store)) {
+                reading++;
+            }
+        }
+    }
+
+    /** Call once a second. */
+    public void tick() {
+        List.copyOf(queues).forEach(PagedQueue::tick);
+    }
+}

@@ -1,0 +1,325 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.durable.PageTransfer;
+import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.paging.PageRun;
+import io.rotamq.core.paging.PagedQueue;
+import io.rotamq.core.paging.Pager;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.session.SessionChange.Disposition;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pages the plain messages of a session's {@link SendQueue}. Expiry, revocation and the overflow
+ * policy are applied to paged messages as they are read. After a migration, the runs that other
+ * nodes still send come before the session's own. Owned by the session's shard.
+ */
+final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
+    /** How long a run waits for a node that sends nothing; a replicated one may need adopting. */
+    private static final long WAIT_MILLIS = 15_000;
+
+    private static final long REPLICATED_WAIT_MILLIS = 120_000;
+
+    final PagedQueue<QueuedDelivery> paged;
+
+    private final Session session;
+    private final SessionState state;
+    private final MessageStore store;
+    private final Pager pager;
+    private @Nullable Predicate<TopicName> denied;
+
+    /** When the first paged message may be due to be dropped. */
+    private long dueAt;
+
+    /** Whether the latest read found nothing but messages to drop. */
+    private boolean dropping;
+
+    private long waitingSince;
+
+    /** Continues with stored runs, or begins to page if there are none. */
+    SessionPages(Session session, List<RunRecord> runs) {
+        this.session = session;
+        this.state = session.state();
+        this.store = Objects.requireNonNull(session.port.messageStore());
+        this.pager = store.pager();
+        this.waitingSince = pager.clock().millis();
+        this.paged =
+                runs.isEmpty()
+                        ? PagedQueue.begin(
+                                pager,
+                                this,
+                                new RunRecord.Owner(
+                                        RunRecord.Type.SESSION,
+                                        session.clientId(),
+                                        session.storeId()),
+                                state.writer.lastSequence())
+                        : PagedQueue.restore(pager, this, runs);
+        state.writer.skipSequences(paged.boundary());
+    }
+
+    /** Whether a delivery follows the pages. This must also hold for a recovered one. */
+    boolean isBehind(QueuedDelivery delivery) {
+        MessageRef ref = delivery.ref();
+        return delivery.member() == null
+                && ref != null
+                && !ref.stored().wasPaged()
+                && ref.sequence() > paged.boundary();
+    }
+
+    /** The client may no longer receive these topics. */
+    void revoke(Predicate<TopicName> topics) {
+        denied = topics;
+    }
+
+    @Override
+    public void spill(QueuedDelivery entry, PageRun run) {
+        append(run, entry.message(), SessionRecordWriter.options(entry.grant(), false));
+        state.queue.release(entry);
+        state.writer.removed(entry.ref(), Disposition.DONE);
+    }
+
+    private void append(PageRun run, Message message, DeliveryRecord.Options options) {
+        dueAt = paged.messages() == 0 ? deadline(message) : dueAt;
+        paged.append(run, message, options);
+    }
+
+    @Override
+    public @Nullable StoredMessage stored(QueuedDelivery entry) {
+        return Objects.requireNonNull(entry.ref()).stored();
+    }
+
+    /** Every snapshot of a migrating session must announce the same runs. */
+    @Override
+    public boolean isFrozen() {
+        return state.record().migrationState() != MigrationState.LOCAL;
+    }
+
+    @Override
+    public void refill() {
+        while (paged.runs().size() > 1 && first().isEmpty() && first().source() == 0) {
+            paged.removeRun(first());
+        }
+        boolean drained = paged.runs().size() == 1 && first().isEmpty();
+        if (drained
+                && (paged.tail().isEmpty()
+                        || !pager.canSpill()
+                        || !session.outbox.limits.exceedsMemory(2))) {
+            finish();
+        } else if (!first().isEmpty() && wanted(first()) > 0) {
+            paged.request(first());
+        }
+    }
+
+    private PageRun first() {
+        return paged.runs().getFirst();
+    }
+
+    /** The tail gets new sequence numbers, since loaded messages have later ones than it has. */
+    private void finish() {
+        List<QueuedDelivery> tail = List.copyOf(paged.tail());
+        paged.close();
+        state.queue.endPaging();
+        state.execute(new SessionChange.Dequeued(tail, Disposition.REASSIGNED));
+        tail.forEach(each -> state.execute(SessionCommands.queue(state, each)));
+        session.outbox.sendQueued();
+    }
+
+    @Override
+    public long wanted(PageRun run) {
+        long page = pager.budget().pageBytes();
+        if (isHeadShort()) {
+            return page;
+        }
+        // Usually little has to be dropped, so a whole page is read only if that was wrong.
+        boolean due = pager.clock().millis() >= dueAt;
+        return due || excess(0, 0) ? (dropping ? page : Math.min(page, 2 * run.averageSize())) : 0;
+    }
+
+    /** While memory is short, a client must take one page before the next is read. */
+    private boolean isHeadShort() {
+        if (session.outbox.sender.connection() == null) {
+            return false;
+        }
+        if (!pager.budget().isMemoryShort()) {
+            return state.queue.headBytes() < pager.budget().pageBytes()
+                    && state.queue.headSize() < pager.budget().residentMessages();
+        }
+        return state.queue.isEmpty()
+                && (state.inflight.bytes() == 0 || !session.port.memory().isUnderPressure());
+    }
+
+    /** Whether the oldest message is paged and must go, after so much has gone already. */
+    private boolean excess(long messages, long bytes) {
+        return state.queue.isEmpty() && session.outbox.limits.dropsOldest(messages, bytes);
+    }
+
+    @Override
+    public void read(PageRun run, List<PageRecord> page) {
+        boolean loads = isHeadShort();
+        long now = pager.clock().millis();
+        int taken = 0;
+        long bytes = 0;
+        dueAt = now;
+        for (PageRecord record : page) {
+            Message message = pager.message(record);
+            DropReason reason = dropReason(message, now);
+            if (reason == null && !loads && excess(taken, bytes)) {
+                reason = DropReason.QUEUE_FULL;
+            }
+            if (reason != null) {
+                session.outbox.sender.drop(reason, null, message);
+            } else if (loads) {
+                load(message, Objects.requireNonNull(record.options()));
+            } else {
+                dueAt = deadline(message);
+                break;
+            }
+            taken++;
+            bytes += record.position().size();
+        }
+        dropping = !loads && taken == page.size();
+        paged.remove(run, page.subList(0, taken));
+        session.outbox.schedulePurgeIfNeeded();
+        session.outbox.sendQueued();
+    }
+
+    private @Nullable DropReason dropReason(Message message, long now) {
+        if (denied != null && denied.test(message.topic())) {
+            return DropReason.NOT_AUTHORIZED;
+        }
+        if (message.isExpired(now)) {
+            return DropReason.EXPIRED;
+        }
+        return now >= deadline(message) ? DropReason.QUEUED_TOO_LONG : null;
+    }
+
+    /** When it expires or exceeds the age limit. */
+    private long deadline(Message message) {
+        long now = pager.clock().millis();
+        long maximumAge = session.port.settings().sessions().maximumQueuedAge();
+        long expiry = message.expires() ? now + message.remaining(now) : Long.MAX_VALUE;
+        return maximumAge == 0 ? expiry : Math.min(expiry, now - message.age(now) + maximumAge + 1);
+    }
+
+    private void load(Message message, DeliveryRecord.Options options) {
+        MessageRef ref =
+                new MessageRef(
+                        store.storeLoaded(message),
+                        session.storeId(),
+                        state.writer.lastSequence() + 1,
+                        "");
+        state.execute(
+                new SessionChange.Queued(
+                        new QueuedDelivery(
+                                message, SessionRestorer.grant(options), null, null, ref),
+                        null));
+    }
+
+    @Override
+    public void dropped(DropReason reason, long messages) {
+        pager.meter().drop(reason, messages, session, null);
+    }
+
+    /** The session has ended. */
+    void end() {
+        paged.close(DropReason.SESSION_ENDED);
+        state.queue.endPaging();
+    }
+
+    // ---- migration
+
+    /**
+     * Announces the runs that the next owner must await; null if there are none.
+     *
+     * @param deliveries the number in the snapshot, which ends with the tail
+     */
+    @Nullable PageTransfer manifest(int deliveries) {
+        List<PageTransfer.Cursor> runs = new ArrayList<>();
+        for (PageRun run : paged.runs()) {
+            if (!run.isEmpty()) {
+                runs.add(run.cursor());
+            }
+            if (run.source() != 0) {
+                runs.add(new PageTransfer.Cursor(run.source(), run.expected()));
+            }
+        }
+        return runs.isEmpty()
+                ? null
+                : new PageTransfer(
+                        PageTransfer.Type.MANIFEST, deliveries - paged.tail().size(), runs);
+    }
+
+    /** Holds everything that is queued from now on behind the announced runs. */
+    void await(PageTransfer manifest) {
+        for (PageTransfer.Cursor run : manifest.runs()) {
+            paged.addRun(paged.runs().size(), run.token(), run.ordinal());
+        }
+    }
+
+    /** The session continues on another node, to which its pages follow. */
+    void forward(RunRecord.Type type) {
+        paged.forward(type);
+        state.queue.endPaging();
+    }
+
+    /** Appends another node's page, without what is repeated; false if no run awaits it. */
+    boolean receive(
+            PageTransfer.Cursor from,
+            List<DeliveryRecord> deliveries,
+            Map<Long, Message> messages) {
+        PageRun run =
+                paged.runs().stream()
+                        .filter(each -> each.source() == from.token())
+                        .findFirst()
+                        .orElse(null);
+        if (run == null) {
+            return false;
+        }
+        long ordinal = from.ordinal();
+        for (DeliveryRecord delivery : deliveries) {
+            if (ordinal++ >= run.expected()) {
+                append(
+                        run,
+                        Objects.requireNonNull(messages.get(delivery.message())),
+                        delivery.options());
+            }
+        }
+        paged.source(
+                run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
+        paged.grantAll();
+        session.outbox.limits.grantAll();
+        paged.schedule();
+        return true;
+    }
+
+    /** Stops waiting for nodes that are silent; their pages are then queued as they come. */
+    @Override
+    public void tick() {
+        long now = pager.clock().millis();
+        waitingSince = isFrozen() ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
+        if (now - waitingSince
+                < (session.port.receipts() == null ? WAIT_MILLIS : REPLICATED_WAIT_MILLIS)) {
+            return;
+        }
+        for (PageRun run : paged.runs()) {
+            if (run.source() != 0) {
+                pager.forwarding().overdue().add(run.source());
+                paged.source(run, 0, 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,383 @@
+package io.rotamq.core.share;
+
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.index.IndexedHeap;
+import io.rotamq.core.paging.KeyRuns;
+import io.rotamq.core.paging.PageBudget;
+import io.rotamq.core.paging.PageRun;
+import io.rotamq.core.paging.PagedQueue;
+import io.rotamq.core.paging.Pager;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Roster;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pages a group's {@link Backlog}, which then holds only a window of the oldest messages. If a few
+ * ordering keys or one slow member fill that window, reading continues and moves their messages to
+ * {@linkplain KeyRuns runs of their own}. Owned by the group's owner shard.
+ */
+final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
+    /** A full window with no more queues than this is filled by hot keys. */
+    private static final int FEW_KEYS = 16;
+
+    /** In a full window, a key keeps one part in this many. */
+    private static final int KEY_SHARE = 1_024;
+
+    private final GroupOwner owner;
+    private final Group group;
+    private final Backlog backlog;
+    private final MessageStore store;
+    private final Pager pager;
+    private final PageBudget budget;
+    private final PagedQueue<BacklogEntry> paged;
+    private final KeyRuns runs;
+    private GroupPolicy policy;
+    private long tailCost;
+
+    /** Whether the tail has had a message without a store id, which nothing may overtake. */
+    private boolean hadUnstored;
+
+    private boolean memberIdle;
+
+    /** Continues with stored runs, or begins to page if there are none. */
+    BacklogPages(GroupOwner owner, Group group, MessageStore store, List<RunRecord> stored) {
+        this.owner = owner;
+        this.group = group;
+        this.backlog = group.backlog;
+        this.store = store;
+        this.pager = store.pager();
+        this.budget = pager.budget();
+        this.policy = backlog.policy();
+        this.paged =
+                stored.isEmpty()
+                        ? PagedQueue.begin(
+                                pager,
+                                this,
+                                new RunRecord.Owner(RunRecord.Type.GROUP, group.toString(), 0),
+                                store.ids().next())
+                        : PagedQueue.restore(pager, this, stored);
+        this.runs = new KeyRuns(paged, keyRule(policy));
+        updateLimit(0);
+    }
+
+    /** Whether the group may begin to page. A limit per key could not be counted across pages. */
+    static boolean canPage(Group group, @Nullable MessageStore store) {
+        boolean limitsKeys =
+                group.ordersByKey()
+                        && group.settings().backlog().fixed().contains(BacklogLimit.KEY_MESSAGES);
+        return store != null && !limitsKeys && store.pager().canPage();
+    }
+
+    /** Whether so many times what it holds in memory would be too much to stay there. */
+    static boolean exceedsMemory(Group group, PageBudget budget, int factor) {
+        BacklogPages pages = group.backlog.pages;
+        long size = (long) group.backlog.size() + (pages == null ? 0 : pages.paged.tail().size());
+        return factor * size >= budget.residentMessages()
+                || budget.exceedsMemory(factor * group.quota.held(), group.isConsuming());
+    }
+
+    private static long keyRule(GroupPolicy policy) {
+        GroupSettings.Choice choice = policy.settings().choice();
+        boolean oneQueue =
+                choice.strategy() == StrategyName.FAILOVER
+                        || choice.strategy() == StrategyName.EXCLUSIVE;
+        if (oneQueue || !policy.strategy().hasAffinity() || policy.keyOwner() != null) {
+            return 0;
+        }
+        return 1L << Integer.SIZE
+                | Integer.toUnsignedLong((choice.strategy().name() + choice.key()).hashCode());
+    }
+
+    /** Whether a stored entry follows the pages. This must also hold for a recovered one. */
+    static boolean isBehind(BacklogEntry entry, long boundary) {
+        MessageRef ref = entry.ref();
+        return ref != null && !ref.stored().wasPaged() && ref.stored().id() > boundary;
+    }
+
+    /** Appends a new message to the tail; false if it belongs in the window. */
+    boolean add(BacklogEntry entry) {
+        if (backlog.policy().usesQos0Queue(entry.message())) {
+            return false;
+        }
+        hadUnstored |= entry.ref() == null;
+        if (!hadUnstored && !isBehind(entry, paged.boundary())) {
+            return false;
+        }
+        paged.tail().add(entry);
+        tailCost += BacklogEntry.cost(entry.message());
+        updateLimit(entry.message().size());
+        return true;
+    }
+
+    private void updateLimit(long added) {
+        group.quota.diskLimit =
+                paged.byteLimit(group.pendingBytes() - added, group.roster().hasOnlineMember());
+    }
+
+    /** The messages behind the window. */
+    long size() {
+        return paged.messages() + paged.tail().size();
+    }
+
+    boolean hasOlder(long arrival) {
+        return paged.hasOlder(arrival)
+                || paged.tail().stream().anyMatch(entry -> entry.message().arrival() < arrival);
+    }
+
+    /** The window has changed. */
+    void schedule() {
+        paged.schedule();
+    }
+
+    /** A message has left that queue. */
+    void dequeued(BacklogQueue queue) {
+        PageRun run = runs.find(queue.key());
+        if (run != null && !run.isEmpty() && wanted(run) > 0) {
+            paged.request(run);
+        }
+    }
+
+    @Override
+    public void spill(BacklogEntry entry, PageRun run) {
+        tailCost -= BacklogEntry.cost(entry.message());
+        write(entry, run);
+    }
+
+    private void write(BacklogEntry entry, PageRun run) {
+        paged.append(run, entry.message(), null);
+        MessageRef ref = entry.ref();
+        if (ref != null) {
+            store.drop(ref);
+        }
+        owner.accounting().dequeued(group, entry);
+    }
+
+    @Override
+    public @Nullable StoredMessage stored(BacklogEntry entry) {
+        MessageRef ref = entry.ref();
+        return ref == null ? null : ref.stored();
+    }
+
+    @Override
+    public void resized(long messages, long bytes) {
+        group.pending.addPaged(messages, bytes);
+        group.quota.addPaged(messages, bytes);
+    }
+
+    @Override
+    public void dropped(DropReason reason, long messages) {
+        group.drops().drop(reason, messages, pager.meter());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the same instance means no change
+    private void followPolicy() {
+        if (policy != owner.currentBacklog(group).policy()) {
+            policy = backlog.policy();
+            runs.follow(keyRule(policy));
+        }
+    }
+
+    @Override
+    public void refill() {
+        followPolicy();
+        if (paged.messages() == 0 && (!pager.canSpill() || !exceedsMemory(group, budget, 2))) {
+            paged.close();
+            IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
+            detach().forEach(entry -> admit(entry, ready));
+            owner.dispatchLoaded(group, ready);
+        } else if (!runs.next().isEmpty() && wanted(runs.next()) > 0) {
+            paged.request(runs.next());
+        }
+    }
+
+    private Deque<BacklogEntry> detach() {
+        backlog.pages = null;
+        group.quota.diskLimit = 0;
+        return paged.tail();
+    }
+
+    /** Drops everything behind the window. */
+    void discard(DropReason reason) {
+        paged.close(reason);
+        detach().forEach(entry -> owner.accounting().discard(group, entry, reason));
+    }
+
+    @Override
+    public long wanted(PageRun run) {
+        Object key = run.key();
+        if (key == null) {
+            return hasRoom(2) || passesFullKeys(run) ? budget.pageBytes() : 0;
+        }
+        long share = Math.max(1, window(run) / (4L * runs.ofKeys().size()));
+        return backlog.size(key) <= share / 2
+                ? Math.min(budget.pageBytes(), share * run.averageSize())
+                : 0;
+    }
+
+    /** How many messages like those of the run fit the window. */
+    private long window(PageRun run) {
+        return Math.min(budget.residentMessages(), budget.residentBytes() / run.averageSize());
+    }
+
+    /** Whether the window is less than one part in so many full. */
+    private boolean hasRoom(double parts) {
+        long bytes = (long) (parts * (group.quota.held() - tailCost));
+        return backlog.isEmpty()
+                || (parts * backlog.size() < budget.residentMessages()
+                        && !budget.exceedsMemory(bytes, group.isConsuming()));
+    }
+
+    /** Whether to read on although the window is full, because other keys may wait behind it. */
+    private boolean passesFullKeys(PageRun run) {
+        return runs.hasKeys()
+                && (memberIdle || backlog.queues() <= FEW_KEYS)
+                && group.isConsuming()
+                && !group.isPaused()
+                && runs.ofKeys().size() < Math.max(FEW_KEYS, window(run) / 2)
+                && (hasRoom(0.5) || backlog.queues() <= FEW_KEYS)
+                && pager.canSpill();
+    }
+
+    @Override
+    public void read(PageRun run, List<PageRecord> page) {
+        followPolicy();
+        runs.firstKey(run, policy.queueKey(pager.message(page.getFirst())));
+        if (run.key() == null && !run.equals(runs.next())) {
+            return;
+        }
+        boolean full = !hasRoom(2);
+        long now = pager.clock().millis();
+        IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
+        Set<PageRun> written = new LinkedHashSet<>();
+        for (PageRecord record : page) {
+            Message message = pager.message(record);
+            if (message.isExpired(now)) {
+                group.drops()
+                        .dropMessage(
+                                DropReason.EXPIRED, pager.meter(), message, null, message.topic());
+                continue;
+            }
+            PageRun own = run.key() == null ? ownRun(message, full) : null;
+            if (own == null) {
+                admit(load(message), ready);
+            } else {
+                paged.append(own, message, null);
+                written.add(own);
+            }
+        }
+        paged.remove(run, page);
+        written.forEach(paged::saveChanges);
+        runs.removeIfDrained(run);
+        owner.dispatchLoaded(group, ready);
+        memberIdle = memberIdle && hasIdleMember();
+        written.add(run);
+        written.forEach(this::requestKey);
+    }
+
+    /** The key's own run, which is created if the key has its share of a full window. */
+    private @Nullable PageRun ownRun(Message message, boolean full) {
+        if (!runs.hasKeys()) {
+            return null;
+        }
+        Object key = policy.queueKey(message);
+        PageRun own = runs.find(key);
+        int share = Math.max(1, budget.residentMessages() / KEY_SHARE);
+        return own == null && full && backlog.size(key) >= share ? runs.create(key) : own;
+    }
+
+    private void requestKey(PageRun run) {
+        if (run.key() != null && !run.isEmpty() && wanted(run) > 0) {
+            paged.request(run);
+        }
+    }
+
+    private BacklogEntry load(Message message) {
+        group.addPending(message);
+        owner.accounting().charge(message);
+        return BacklogEntry.fresh(
+                message, message.qos() == 0 ? null : store.storeLoaded(message, group));
+    }
+
+    private void admit(BacklogEntry entry, IndexedHeap<BacklogQueue> ready) {
+        BacklogQueue queue = backlog.queueOf(entry.message());
+        boolean first = queue.isEmpty();
+        backlog.add(queue, entry);
+        if (first) {
+            backlog.park(queue, ready);
+        }
+    }
+
+    @Override
+    public void tick() {
+        memberIdle = runs.hasKeys() && hasIdleMember();
+        updateLimit(0);
+        List.copyOf(runs.ofKeys()).forEach(this::requestKey);
+    }
+
+    /** Whether a connected member has no job at all, although the window is full. */
+    private boolean hasIdleMember() {
+        Roster roster = group.roster();
+        for (int i = 0; i < roster.size(); i++) {
+            Member member = Member.of(roster.member(i));
+            ConnectionDetails connection = member.recipient().connectionDetails();
+            if (connection != null && member.recipient().window().free() >= connection.window()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether handed-over messages are being paged, so that later ones must follow them. */
+    boolean isTakingOver() {
+        return runs.handedOver() != null;
+    }
+
+    /** Pages a message that another node hands over, ahead of all that were published here. */
+    void takeOver(BacklogEntry entry) {
+        followPolicy();
+        PageRun run = runs.handedOver();
+        if (run == null) {
+            List<BacklogEntry> local = backlog.removeFresh(each -> each.message().arrival() >= 0);
+            List<BacklogEntry> committed = local.stream().takeWhile(this::isCommitted).toList();
+            if (!committed.isEmpty()) {
+                writeAll(committed, runs.createFirst());
+            }
+            for (BacklogEntry each : local.subList(committed.size(), local.size()).reversed()) {
+                paged.tail().addFirst(each);
+                tailCost += BacklogEntry.cost(each.message());
+            }
+            run = runs.createHandedOver();
+        }
+        writeAll(List.of(entry), run);
+        updateLimit(entry.message().size());
+    }
+
+    private boolean isCommitted(BacklogEntry entry) {
+        StoredMessage stored = stored(entry);
+        return stored == null || stored.isConfirmed() || stored.wasPaged();
+    }
+
+    private void writeAll(List<BacklogEntry> entries, PageRun run) {
+        entries.forEach(entry -> write(entry, run));
+        paged.saveChanges(run);
+    }
+
+    /** Adds recovered runs, and the entries that follow them, ahead of everything on disk. */
+    void addOlder(List<RunRecord> stored, List<BacklogEntry> tail) {
+        writeAll(tail, runs.addOlder(stored));
+        paged.grantAll();
+        updateLimit(0);
+    }
+}
