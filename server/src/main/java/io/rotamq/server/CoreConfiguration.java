@@ -22,6 +22,7 @@ final class CoreConfiguration {
                 tolerance(configuration.mqtt()),
                 CoreSettings.Paging.of(
                         queueBytes(configuration),
+                        configuration.storage().residentMessages(),
                         configuration.sessions().fixedLength(),
                         configuration.sessions().fixedBytes()));
     }

@@ -47,6 +47,8 @@ final class Testbed {
                     "security.allow-anonymous=true",
                     "storage.reserve=0",
                     "session.max-queued-messages=1000000",
+                    // Every fault then meets queues and backlogs that are partly on disk.
+                    "storage.queues.resident-messages=8",
                     "sharing.max-retry-delay=1s");
 
     private final Workspace workspace;

@@ -143,11 +143,15 @@ public record CoreSettings(
             int residentMessages,
             boolean fixedLength,
             boolean fixedBytes) {
-        public static final Paging OFF = of(0, true, true);
+        /** Below the lengths at which a backlog nears a default limit. */
+        public static final int RESIDENT_MESSAGES = 8_192;
 
-        /** With the usual sizes, at which a queue pages before it nears a default limit. */
-        public static Paging of(long maximumBytes, boolean fixedLength, boolean fixedBytes) {
-            return new Paging(maximumBytes, 512 << 10, 8_192, fixedLength, fixedBytes);
+        public static final Paging OFF = of(0, RESIDENT_MESSAGES, true, true);
+
+        /** With the usual size of a page. */
+        public static Paging of(
+                long maximumBytes, int residentMessages, boolean fixedLength, boolean fixedBytes) {
+            return new Paging(maximumBytes, 512 << 10, residentMessages, fixedLength, fixedBytes);
         }
     }
 }

@@ -235,6 +235,7 @@ final class Outbox {
             replaying = replays.sendNext(to);
         }
         quota.releaseSpare();
+        limits.checkRoomForShared();
         SessionPages pages = queue.pages();
         if (pages != null) {
             pages.paged.schedule();

@@ -3,6 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.paging.PageBudget;
+import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -17,7 +18,8 @@ import java.util.Objects;
  * reclaims memory. Owned by the session's shard.
  *
  * <p>A limit that the operator has set always holds. Otherwise a connected client's queue grows to
- * its quota, of disk if it can page and else of memory, and an offline client's stops growing.
+ * its quota, of disk if it can page and else of memory, and an offline client's stops growing. A
+ * group's messages never page here: they wait in its backlog instead.
  */
 final class QueueLimits {
     /** After so long without taking a message, a client is no longer absorbing a burst. */
@@ -34,6 +36,9 @@ final class QueueLimits {
 
     /** When the long queue was last seen to advance. */
     private long advancedAt = Long.MIN_VALUE;
+
+    /** Read by every shard that chooses among the members of a group. */
+    private volatile boolean refusesShared;
 
     QueueLimits(Session session, SessionPort port, SessionState state, DeliverySender sender) {
         this.session = session;
@@ -76,10 +81,36 @@ final class QueueLimits {
             state.trace(delivery.message(), delivery.grant(), delivery.member())
                     .queued(session.isOnline());
         }
-        drop(
-                queue.overflow(queued.delivery(), maximumLength(length), maximumBytes(bytes)),
-                DropReason.QUEUE_FULL);
+        if (delivery.member() != null && leavesSharedToGroup()) {
+            refusesShared = isFullForShared();
+        } else {
+            drop(
+                    queue.overflow(queued.delivery(), maximumLength(length), maximumBytes(bytes)),
+                    DropReason.QUEUE_FULL);
+        }
         port.memory().queued();
+    }
+
+    /** Whether groups must keep the messages for this session until its queue is shorter. */
+    boolean refusesShared() {
+        return refusesShared;
+    }
+
+    private boolean leavesSharedToGroup() {
+        CoreSettings.Paging paging = port.settings().paging();
+        return !paging.fixedLength() && !paging.fixedBytes() && canPage();
+    }
+
+    private boolean isFullForShared() {
+        return queue.totalSize() >= residentLength() || exceedsMemory(1, 0);
+    }
+
+    /** Call after messages have left the queue. */
+    void checkRoomForShared() {
+        if (refusesShared && (queue.isEmpty() || !isFullForShared())) {
+            refusesShared = false;
+            session.groups.requestDispatch();
+        }
     }
 
     private boolean shouldPage(long length, Message next) {
@@ -204,6 +235,7 @@ final class QueueLimits {
     boolean purge(long now) {
         drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
         drop(queue.expired(now), DropReason.EXPIRED);
+        checkRoomForShared();
         return queue.needsMorePurges();
     }
 

@@ -114,6 +114,11 @@ public final class Session implements Recipient, LogSubject {
     }
 
     @Override
+    public boolean hasOfflineRoom() {
+        return !outbox.limits.refusesShared();
+    }
+
+    @Override
     public boolean fits(Message message, Grant grant) {
         Connection connection = sizeLimited;
         return connection == null

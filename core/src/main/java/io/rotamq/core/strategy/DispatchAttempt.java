@@ -103,8 +103,9 @@ public final class DispatchAttempt {
         boolean usesCredit = offered.qosOf(message) > 0;
         long answer = usesCredit ? credit(member) : member.window().peek();
         if (answer == Window.OFFLINE && usesCredit && member.queuesWhileOffline()) {
-            answer = QUEUED_OFFLINE;
-        } else if (answer < 0) {
+            answer = recipient.hasOfflineRoom() ? QUEUED_OFFLINE : Window.FULL;
+        }
+        if (answer < 0 && answer != QUEUED_OFFLINE) {
             return skip(member, SkipReason.of(answer));
         }
         chosen = member;

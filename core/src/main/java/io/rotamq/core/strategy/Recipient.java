@@ -36,6 +36,11 @@ public interface Recipient {
     /** Whether the session outlasts its connection. */
     boolean isPersistent();
 
+    /** Whether its queue can take a message while it is offline; if not, it counts as full. */
+    default boolean hasOfflineRoom() {
+        return true;
+    }
+
     /** Whether the session is stored, and so survives a restart. */
     default boolean isDurable() {
         return false;

@@ -116,6 +116,28 @@ class BacklogPagingTest {
     }
 
     @Test
+    void theShareOfAnOfflineMemberWaitsInTheBacklog() {
+        GroupSettings usual = PagingRig.group(StrategyName.FAILOVER, Set.of());
+        rig =
+                new PagingRig(
+                        PagingRig.PAGING,
+                        new GroupSettings(
+                                "keep",
+                                usual.choice(),
+                                GroupSettings.OfflineMembers.KEEP,
+                                usual.backlog(),
+                                10));
+        rig.subscribe("worker", GROUP, 1).drop();
+        rig.publish("t", 1, 1, 200);
+
+        rig.broker.crash();
+
+        assertThat(group().paged().messages()).isGreaterThan(100);
+        assertThat(rig.drain(rig.connect("worker"))).isEqualTo(range(1, 200));
+        rig.assertEmpty();
+    }
+
+    @Test
     void aPurgeCountsAndDeletesThePages() {
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 200);

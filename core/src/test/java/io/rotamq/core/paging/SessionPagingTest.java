@@ -103,7 +103,7 @@ class SessionPagingTest {
 
         rig.broker.crash(
                 PagingRig.settings(
-                        CoreSettings.Paging.of(0, false, false), GroupSettings.DEFAULTS));
+                        CoreSettings.Paging.of(0, 16, false, false), GroupSettings.DEFAULTS));
 
         assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, 400));
     }

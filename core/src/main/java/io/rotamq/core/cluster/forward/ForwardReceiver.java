@@ -214,7 +214,8 @@ public final class ForwardReceiver {
             return Verdict.TOO_LARGE;
         }
         boolean stores = grant.qosOf(message) > 0 && member.group().isDurable();
-        return stores && !shard.canStore() ? Verdict.UNSTORABLE : null;
+        boolean full = !session.isOnline() && !session.hasOfflineRoom();
+        return stores && (full || !shard.canStore()) ? Verdict.UNSTORABLE : null;
     }
 
     /** Takes responsibility for the message, and answers once its records are committed. */

@@ -3,6 +3,7 @@ package io.rotamq.server.config.settings;
 import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
+import io.rotamq.core.port.CoreSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param blockCache off-heap memory for blocks that were read
  * @param cold the cold tier of streams
  * @param queueBytes the disk space for long queues; {@link #QUARTER_OF_DISK} unless it is set
+ * @param residentMessages the length from which a queue pages
  */
 public record StoreSettings(
         boolean enabled,
@@ -33,7 +35,8 @@ public record StoreSettings(
         long writeBuffers,
         long blockCache,
         ColdTierSettings cold,
-        long queueBytes) {
+        long queueBytes,
+        int residentMessages) {
     /** Stands for the default of {@link #queueBytes}, which depends on the disk. */
     public static final long QUARTER_OF_DISK = -1;
 
@@ -46,7 +49,16 @@ public record StoreSettings(
             long writeBuffers,
             long blockCache,
             ColdTierSettings cold) {
-        this(enabled, sync, reserve, queue, writeBuffers, blockCache, cold, QUARTER_OF_DISK);
+        this(
+                enabled,
+                sync,
+                reserve,
+                queue,
+                writeBuffers,
+                blockCache,
+                cold,
+                QUARTER_OF_DISK,
+                CoreSettings.Paging.RESIDENT_MESSAGES);
     }
 
     /** Without a cold tier. */
@@ -104,6 +116,13 @@ public record StoreSettings(
                         + " queues](../operations/durability.md#queues-on-disk) of persistent"
                         + " sessions and groups. Each gets a quota of it. `auto`: a quarter of the"
                         + " disk. 0: queues stay in memory.");
+    static final Setting<Integer> RESIDENT_MESSAGES =
+            Setting.of(
+                    "storage.queues.resident-messages",
+                    NumericTypes.integer(2, CoreSettings.Paging.RESIDENT_MESSAGES),
+                    Integer.toString(CoreSettings.Paging.RESIDENT_MESSAGES),
+                    "The length from which a queue continues on disk. Lower it to save memory and"
+                            + " restart time with many long queues.");
     static final Setting<Long> WRITE_BUFFERS =
             Setting.of(
                     "storage.write-buffers",
@@ -128,6 +147,7 @@ public record StoreSettings(
                                             RESERVE,
                                             QUEUE,
                                             QUEUE_BYTES,
+                                            RESIDENT_MESSAGES,
                                             WRITE_BUFFERS,
                                             BLOCK_CACHE),
                                     ColdTierSettings.ALL.stream())
@@ -142,7 +162,8 @@ public record StoreSettings(
                 values.get(WRITE_BUFFERS),
                 values.get(BLOCK_CACHE),
                 ColdTierSettings.of(values),
-                values.get(QUEUE_BYTES));
+                values.get(QUEUE_BYTES),
+                values.get(RESIDENT_MESSAGES));
     }
 
     private record SizeOrAuto(ValueType<Long> size) implements ValueType<Long> {
