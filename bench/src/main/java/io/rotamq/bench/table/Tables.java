@@ -30,6 +30,7 @@ final class Tables implements Iterable<String> {
         tables.put("trace", new TraceTable());
         tables.put("persistent", new PersistentSessionsTable());
         tables.put("recovery", new RecoveryTable());
+        tables.put("paging", new PagingTable());
         tables.put("streams", new StreamsTable());
         tables.put("backlog", new BacklogTable());
         tables.put("settlement", new SettlementTable());

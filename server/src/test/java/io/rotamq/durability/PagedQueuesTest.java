@@ -1,0 +1,108 @@
+package io.rotamq.durability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Numbered;
+import io.rotamq.testkit.RawClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With default limits, queues that exceed them or the memory are delivered whole after SIGKILL. */
+@Timeout(900)
+class PagedQueuesTest {
+    private static final int PAYLOAD = 2_000;
+
+    @TempDir Path directory;
+
+    /** How many messages wait for a group, for a paused subscriber, and for each offline device. */
+    private record Load(int jobs, int burst, int devices, int each) {}
+
+    @Test
+    void deliversQueuesThatExceedASmallMemory() throws IOException {
+        Load load = new Load(4_000, 3_000, 40, 50);
+        fillAndKill(load, "limits.memory=4MiB");
+        try (BrokerProcess broker = start("data", "limits.memory=4MiB");
+                Admin admin = broker.admin()) {
+            admin.backup(directory.resolve("backup").toAbsolutePath());
+            drain(broker.port(), load);
+        }
+        Files.move(
+                directory.resolve("backup"),
+                Files.createDirectory(directory.resolve("restored")).resolve("store"));
+        try (BrokerProcess broker = start("restored", "limits.memory=4MiB")) {
+            drain(broker.port(), load);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void deliversQueuesThatExceedTheHeap() throws IOException {
+        Load load = new Load(200_000, 20_000, 2_000, 100);
+        fillAndKill(load, "limits.memory=40%");
+        try (BrokerProcess broker = start("data", "limits.memory=40%")) {
+            drain(broker.port(), load);
+        }
+    }
+
+    private BrokerProcess start(String name, String memory) throws IOException {
+        return BrokerProcess.start(directory.resolve(name), memory, BrokerProcess.ADMINISTERED);
+    }
+
+    private void fillAndKill(Load load, String memory) throws IOException {
+        try (BrokerProcess broker = start("data", memory);
+                RawClient paused = connect(broker.port(), "paused")) {
+            int port = broker.port();
+            paused.subscribe("burst", 1);
+            subscribeAndLeave(port, "worker", "$share/g/jobs");
+            for (int i = 0; i < load.devices(); i++) {
+                subscribeAndLeave(port, "device" + i, "device/" + i);
+            }
+            Numbered.publish(port, _ -> "jobs", 0, load.jobs(), PAYLOAD);
+            Numbered.publish(
+                    port,
+                    i -> "device/" + i % load.devices(),
+                    0,
+                    load.devices() * load.each(),
+                    PAYLOAD);
+            Numbered.publish(port, _ -> "burst", 0, load.burst(), PAYLOAD);
+            broker.kill();
+        }
+    }
+
+    private static void drain(int port, Load load) {
+        expect(port, "worker", 0, 1, load.jobs());
+        expect(port, "paused", 0, 1, load.burst());
+        for (int i = 0; i < load.devices(); i++) {
+            expect(port, "device" + i, i, load.devices(), load.each());
+        }
+    }
+
+    private static void expect(int port, String clientId, int first, int step, int count) {
+        try (RawClient client = connect(port, clientId)) {
+            for (int i = 0; i < count; i++) {
+                assertThat(Numbered.receive(client)).as(clientId).isEqualTo(first + i * step);
+            }
+        }
+    }
+
+    private static void subscribeAndLeave(int port, String clientId, String filter) {
+        try (RawClient client = connect(port, clientId)) {
+            client.subscribe(filter, 1);
+            client.leave();
+        }
+    }
+
+    private static RawClient connect(int port, String clientId) {
+        RawClient client = RawClient.connect(port);
+        client.connect(ConnectPacket.v5(clientId).lasting(3_600).keepAlive(0));
+        return client;
+    }
+}
