@@ -53,9 +53,29 @@ declare namespace Api {
     refused: number;
     redispatched: number;
   }
-  interface GroupBase extends DeliveryCounts {
+  interface GroupId {
     share: string;
     filter: string;
+  }
+  interface Problem {
+    kind: string;
+    text: string;
+    fix: string;
+  }
+  interface GrowingGroup extends GroupId {
+    from: number;
+    to: number;
+  }
+  interface GroupList extends List<GroupSummary> {
+    problems?: Problem[];
+  }
+  interface GroupBase extends GroupId, DeliveryCounts {
+    durable: boolean;
+    paused: boolean;
+    "in-flight": number;
+    "dead-letters": { stream: string | null; waiting: number | null };
+    scale: { "oldest-job-seconds": number; "job-seconds": number | null; "useful-workers": number };
+    problems: Problem[];
     strategy: string;
     stream?: string | null;
     connected: number;
@@ -63,7 +83,7 @@ declare namespace Api {
     waiting: {
       messages: number;
       bytes: number;
-      retrying: number;
+
       "publishers-slowed": boolean;
       "dropping-oldest": boolean;
     };
@@ -73,11 +93,39 @@ declare namespace Api {
   }
   interface Group extends GroupBase {
     members: Member[];
+    settings: object;
+    strategies: string[];
+    "read-only": string | null;
+    jobs: Job[];
+    cursors: Cursor[];
     unreachable: string[];
     total: number;
     "next-cursor": string | null;
   }
+  interface Job {
+    "client-id": string;
+    partition: number;
+    offset: number;
+    key: string | null;
+    attempt: number;
+    "running-seconds": number;
+  }
+  interface DeadLetter extends Message {
+    id: string;
+    time: string;
+    reason: string;
+    detail?: string;
+    attempts: number;
+    consumer?: string;
+    publisher?: string;
+    key?: string;
+    origin?: { stream: string; partition: number; offset: number } | null;
+  }
   interface Member extends DeliveryCounts {
+    state: string;
+    stuck: boolean;
+    "in-flight": number;
+    "longest-running-seconds": number;
     "client-id": string;
     node: string;
     connected: boolean;
@@ -197,19 +245,16 @@ declare namespace Api {
     key: string;
     publisher: string;
   }
-  interface DurableSubscription {
-    share: string;
-    filter: string;
+  interface SearchResult {
+    messages: StreamRecord[];
+    scanned: number;
+    remaining: number;
+    "next-cursor": string | null;
+  }
+  interface DurableSubscription extends GroupId {
     type: string;
-    paused: boolean;
     consumers: string[];
     lag: number;
-    "in-flight": number;
-    "oldest-unacknowledged-seconds": number;
-    "blocked-keys": number;
-    "dead-letter-topic": string;
-    counts: Counts;
-    cursors: Cursor[];
   }
   interface Cursor {
     partition: number;

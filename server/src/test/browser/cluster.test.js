@@ -1,6 +1,6 @@
 // Started by ClusterDashboardTest. The browser talks to N1, and MQTT clients to N2.
 import { test } from "node:test";
-import { connect } from "./support/broker.js";
+import { api, connect } from "./support/broker.js";
 import { card, checkLayout, column, eventually, open, page, see, stat } from "./support/page.js";
 
 test("needs no login without tokens, and shows a member on another node", async (t) => {
@@ -9,6 +9,8 @@ test("needs no login without tokens, and shows a member on another node", async 
   await client.publishAsync("jobs", "1", { qos: 1 });
   await page.goto(`${process.env.ADMIN_URL}/#/group?share=g&filter=jobs`);
   await eventually(async () => [await column("Node"), await column("Delivered")], [["N2"], ["1"]]);
+  const delivered = async () => (await api("GET", "/history?share=g&filter=jobs")).samples.some(({ sent }) => sent > 0);
+  await eventually(delivered, true);
 });
 
 test("shows leaders, then a killed node and the missing replicas", async () => {
@@ -19,4 +21,6 @@ test("shows leaders, then a killed node and the missing replicas", async () => {
   await see("No reply from N3");
   await see("under-replicated", card("Raft groups"));
   await checkLayout("cluster");
+  await open("overview");
+  await see("Under-replicated", card("Needs attention"));
 });

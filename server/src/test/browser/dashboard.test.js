@@ -4,6 +4,7 @@ import "./suites/workers.js";
 import "./suites/operations.js";
 import "./suites/clients.js";
 import "./suites/streams.js";
+import "./suites/incident.js";
 import "./suites/markup.js";
 import "./suites/live-updates.js";
 import "./suites/viewer.js";

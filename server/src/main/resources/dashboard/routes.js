@@ -10,7 +10,7 @@ import { publishView } from "./views/publish.js";
 import { retainedView } from "./views/retained.js";
 import { settingsView } from "./views/settings.js";
 import { streamView, streamsView } from "./views/streams.js";
-import { subscriptionView } from "./views/subscription.js";
+
 import { traceView } from "./views/trace.js";
 import { tracesView } from "./views/traces.js";
 
@@ -25,12 +25,13 @@ export const SECTIONS = [
   {
     label: "Groups",
     icon: "M3 12h18M7 12c6 0 4-7 10-7h4M7 12c6 0 4 7 10 7h4",
-    views: { groups: groupsView, group: groupView },
+    // Links to durable groups used to name the view "subscription".
+    views: { groups: groupsView, group: groupView, subscription: groupView },
   },
   {
     label: "Streams",
     icon: "M3 7h18v10H3zM9 7v10M15 7v10",
-    views: { streams: streamsView, stream: streamView, subscription: subscriptionView },
+    views: { streams: streamsView, stream: streamView },
   },
   { label: "Clients", icon: "M4 5h16v11H4zM8 20h8M12 16v4", views: { clients: clientsView, client: clientView } },
   { label: "Retained", icon: "M6 4h12v16l-6-4-6 4z", views: { retained: retainedView } },

@@ -13,6 +13,7 @@ test("refuses a wrong token and accepts one pasted with spaces", async () => {
 
 test("empty views say what to do next", async () => {
   const advice = {
+    overview: "Nothing needs attention",
     groups: "mosquitto_sub -q 1",
     streams: "rotamq streams create",
     clients: "Connect any",

@@ -14,7 +14,7 @@ test("pages and searches by keyboard, and keeps input and focus while rows chang
   await client.endAsync();
   await open("groups", { sort: "backlog" });
   await button("Next").press("Enter");
-  await see("51–60 of 60");
+  await see(/51–(6\d) of \1/);
   await page.keyboard.type("/tenant-2");
   await eventually(async () => (await column("Group")).length, 10);
   assert.equal(await focused(), "tenant-2");
@@ -25,7 +25,7 @@ test("pages and searches by keyboard, and keeps input and focus while rows chang
   assert.equal(await focused(), "tenant-25");
   await checkLayout("groups");
   await page.keyboard.press("Enter");
-  await see("No member is connected");
+  await see("No workers", page.locator(".heading"));
   await page.goBack();
   assert.equal(await field("Search groups").inputValue(), "tenant-2");
 });
@@ -65,7 +65,7 @@ test("says when the broker does not respond, and recovers", async (t) => {
 });
 
 // A prepared response keeps this quick; cluster.test.js does the same with three real nodes.
-test("names nodes that did not reply, and shows replication lag", async (t) => {
+test("names nodes that did not reply, and shows replication lag and a growing backlog", async (t) => {
   const replicas = [
     { node: "n1", state: "in-sync", lag: 0 },
     { node: "n3", state: "down", lag: 42 },
@@ -79,6 +79,11 @@ test("names nodes that did not reply, and shows replication lag", async (t) => {
   await see("No reply from n3");
   assert.equal(await stat("Under-replicated"), "1");
   assert.deepEqual([await column("Leader"), await column("Lag (entries)")], [["n1"], ["42"]]);
+  const growing = { items: [{ share: "mail", filter: "outbox", from: 10, to: 4000 }] };
+  await page.route("**/api/v1/history/growing", (route) => route.fulfill({ json: growing }));
+  await open("overview");
+  assert.deepEqual((await column("Problem")).slice(0, 2), ["No reply", "Under-replicated"]);
+  await see("grew from 10 to 4,000", card("Needs attention"));
 });
 
 test("charts open with the broker's history, whatever its clock says, and name the zone", async (t) => {

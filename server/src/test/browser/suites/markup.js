@@ -22,6 +22,7 @@ test("markup in ids, groups, topics, payloads and errors stays text", async (t) 
   });
   const views = {
     overview: {},
+    groups: {},
     clients: {},
     traces: {},
     trace: { id },

@@ -17,23 +17,23 @@ import {
   stat,
 } from "../support/page.js";
 
-test("shows lag, blocked keys and dead letters, and pauses, redrives and seeks", async (t) => {
+test("creates a durable group; shows its lag, blocked keys and dead letters; pauses, redrives and seeks", async (t) => {
   await api("POST", "/streams", { name: "orders", topics: ["orders/#"], key: "topic-level:2" });
-  await api("POST", "/streams/orders/subscriptions", {
-    share: "billing",
-    filter: "orders/#",
-    type: "key_shared",
-    "on-reject": "dead_letter",
-    "dead-letter-topic": "dead/orders",
-  });
+  await open("groups");
+  const options = { Type: "key_shared", "On rejection": "dead_letter", "Dead-letter topic": "dead/orders" };
+  await confirm("Create durable group", { Stream: "orders", "Share name": "billing", ...options });
   for (const key of ["invalid", "stuck", "stuck"])
     await api("POST", "/publish", { topic: `orders/${key}`, payload: `${key} order` });
+  await open("overview");
+  await see("No workers", card("Needs attention").getByRole("row", { name: "billing" }));
   const customHandleAcks = (topic, _payload, _packet, answer) => topic === "orders/invalid" && answer(0x80);
   const consumer = await connect(t, "biller", { customHandleAcks });
   consumer.subscribe("$share/billing/orders/#", { qos: 1 });
 
-  await open("streams");
+  await open("groups", { search: "billing" });
   await eventually(() => column("Dead letters"), ["1"]);
+  assert.deepEqual([await column("Type"), await column("Backlog")], [["key_shareddurable"], ["2"]]);
+  await open("streams");
   await checkLayout("streams");
   await page.getByLabel("Search streams").fill("invoices");
   await see("No matches");
@@ -42,21 +42,54 @@ test("shows lag, blocked keys and dead letters, and pauses, redrives and seeks",
   await eventually(() => column("Key"), ["invalid", "stuck", "stuck"]);
   await checkLayout("stream");
   await link("billing").click();
-  await eventually(() => stat("Lag"), "2");
-  await eventually(() => column("Key", card("Oldest blocked keys")), ["stuck"]);
-  await see("invalid order", card("Dead letters"));
-  await checkLayout("subscription");
-  await button("dead/orders").click();
-  await see("orders/invalid", page.getByRole("dialog"));
+  await eventually(() => stat("Backlog"), "2");
+  await see("stuck", card("Oldest blocked keys"));
+  await button("orders/invalid").click();
+  assert.equal(await property("Origin"), "stream orders, partition 0, offset 0");
   await checkLayout("message");
   await page.keyboard.press("Escape");
 
   await confirm("Pause");
   await button("Resume").waitFor();
-  await confirm("Redrive");
-  await eventually(() => stat("Lag"), "3");
+  await confirm("Redrive all");
+  await eventually(() => stat("Backlog"), "3");
   await confirm("Seek", { Position: "latest" });
-  await eventually(() => stat("Lag"), "0");
+  await eventually(() => stat("Backlog"), "0");
+});
+
+test("older links to a durable group lead to its page", async () => {
+  for (const view of ["subscription", "settings"]) {
+    await open(view, { stream: "orders", share: "billing", filter: "orders/#" });
+    await see("Options in force");
+  }
+});
+
+test("marks a standby, discards a selection of dead letters and then all, and deletes the group", async (t) => {
+  const group = { share: "archive", type: "failover", start: "latest" };
+  await api("POST", "/streams/orders/subscriptions", {
+    ...group,
+    "on-reject": "dead_letter",
+    "dead-letter-topic": "dead/archive",
+  });
+  for (const id of ["archiver-1", "archiver-2"]) {
+    const worker = await connect(t, id, { customHandleAcks: (_topic, _payload, _packet, answer) => answer(0x80) });
+    await worker.subscribeAsync("$share/archive/orders/#", { qos: 1 });
+  }
+  for (let i = 0; i < 23; i++) await api("POST", "/publish", { topic: "orders/old", payload: String(i) });
+  await open("group", { share: "archive" });
+  await eventually(async () => (await column("State")).sort(), ["Available", "Standby"]);
+  await see("1–20 of 23");
+  await button("Next").click();
+  await eventually(() => column("Payload"), ["20", "21", "22"]);
+  await page.getByRole("checkbox").first().check();
+  await page.getByRole("checkbox").last().check();
+  await checkLayout("dead-letters");
+  await confirm("Discard selected");
+  await eventually(() => column("Payload"), ["21"]);
+  await confirm("Discard all");
+  await see("No dead letters");
+  await confirm("Delete group");
+  assert.equal((await api("GET", "/streams/orders/subscriptions?search=archive")).total, 0);
 });
 
 test("creates, edits and deletes a stream, and keeps the input after a refusal", async () => {
@@ -79,4 +112,15 @@ test("creates, edits and deletes a stream, and keeps the input after a refusal",
   assert.deepEqual(retention, { "max-age": "7d", "max-bytes": "0", "max-messages": 900, "until-acknowledged": true });
   await confirm("Delete stream");
   assert.equal((await api("GET", "/streams?search=audit")).total, 0);
+});
+
+test("a search stops at its bound, shows its progress, and continues", async (t) => {
+  await api("POST", "/streams", { name: "meters", topics: ["meters/#"], partitions: 3, key: "topic" });
+  const meter = await connect(t, "meters");
+  for (let i = 0; i < 130; i++) await meter.publishAsync(`meters/${i}`, String(i), { qos: 1 });
+  await open("stream", { stream: "meters", publisher: "meters" });
+  await see(/Found 100 messages in the first \d+ of 130/);
+  await button("Continue").click();
+  await see("Found 130 messages in all");
+  assert.equal(new Set(await column("Payload", card("Find messages"))).size, 130);
 });

@@ -10,6 +10,10 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
     ["Purge backlog", "group", { share: "tenant-25", filter: "tenant/25" }],
     ["Delete session", "client", { id: "tenants" }],
     ["Seek", "subscription", { stream: "orders", share: "billing" }],
+    ["Edit options", "group", { share: "alarms" }],
+    ["Redrive all", "group", { share: "alarms" }],
+    ["Create stream", "streams"],
+    ["Delete stream", "stream", { stream: "orders" }],
     ["Delete", "retained"],
     ["Start trace", "traces"],
     ["Publish", "publish"],
@@ -18,7 +22,7 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
   for (const [label, view, query] of controls) {
     await open(view, query);
     assert.ok(await button(label).isDisabled(), label);
-    assert.deepEqual(await page.locator(".notice.bad").allTextContents(), []);
+    assert.deepEqual(await page.locator(".notices .notice").allTextContents(), []);
   }
 });
 

@@ -57,12 +57,10 @@ test("shows three workers sharing a feed, the redispatch after a kill, and a cha
   await confirm("Stop");
 
   await open("group", GROUP);
-  await link("Change strategy").click();
-  await page.getByRole("radio", { name: /^sticky/ }).check();
-  await field("Initial sticky pick").selectOption("hash_clientid");
-  await button("Save").click();
-  await see("Saved and in force");
-  await link("View group").click();
+  await button("Edit options").click();
+  await checkLayout("group-options");
+  await page.keyboard.press("Escape");
+  await confirm("Edit options", { Type: "sticky", "Initial sticky pick": "hash_clientid" }, { submit: "Save" });
   await eventually(shares, ([idle, busy]) => idle === 0 && busy > 90);
   assert.equal((await api("GET", `/sharing?${new URLSearchParams(GROUP)}`))["initial-pick"], "hash_clientid");
   await open("settings");

@@ -75,6 +75,7 @@ export async function eventually(read, expected) {
 export async function checkLayout(name) {
   const save = (variant) => page.screenshot({ path: `${SCREENSHOTS}/${name}${variant}.png`, fullPage: true });
   if (SCREENSHOTS) {
+    await page.evaluate(() => document.querySelector(".toasts")?.replaceChildren());
     await save("");
     await page.emulateMedia({ colorScheme: "dark" });
     await save("-dark");

@@ -65,7 +65,9 @@ export class Chart {
   /** @param {[string, number | null][]} entries current values by series; only the first few are drawn */
   add(entries) {
     const values = new Map(entries.slice(0, MAX_SERIES));
-    this.#append(Date.now() / 1000, values);
+    // Rates are unknown at first, which would cut the line after the history.
+    const unknown = [...values.values()].every((value) => value === null);
+    if (!unknown || this.needsHistory) this.#append(Date.now() / 1000, values);
     const added = [...values.keys()].filter((label) => !this.#labels.includes(label));
     for (const label of added) {
       // A series that ended keeps its color until that is needed.

@@ -4,6 +4,8 @@ import { describeError, isAdmin } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { notice } from "./widgets.js";
 
+export const POSITION_HINT = "A time is an age such as 1h, or 2026-01-31 08:00 +01:00. Without a zone it is in UTC.";
+
 let fieldCount = 0;
 
 /** @param {string} name @param {Attributes} [attributes] */

@@ -9,14 +9,69 @@ import { empty } from "./widgets.js";
 const PAGE_SIZE = 50;
 const DEBOUNCE_MILLIS = 200;
 
-/** A card with search and cursor paging, both done by the broker. */
-export class PagedList {
+/** The footer that turns the pages of a list by the broker's cursors. */
+export class Pager {
+  element = h("div.pager");
   /** @type {string[]} */
   #cursors = [];
+  #size;
+  #reload;
+
+  /** @param {number} size @param {() => void} reload */
+  constructor(size, reload) {
+    this.#size = size;
+    this.#reload = reload;
+  }
+
+  get query() {
+    return { limit: this.#size, cursor: this.#cursors.at(-1) };
+  }
+
+  rewind() {
+    this.#cursors = [];
+  }
+
+  /**
+   * False if the page has become empty, and the previous one is being loaded instead.
+   * @param {Api.List<unknown>} list
+   */
+  show({ items, total, "next-cursor": next }) {
+    const cursors = this.#cursors;
+    if (!items.length && cursors.length) {
+      this.#turnTo(cursors.slice(0, -1));
+      return false;
+    }
+    const offset = cursors.length * this.#size;
+    patch(
+      this.element,
+      (next || offset > 0) && [
+        h("span.muted", `${number(offset + 1)}–${number(offset + items.length)} of ${number(total)}`),
+        this.#button("Previous", offset ? cursors.slice(0, -1) : null),
+        this.#button("Next", next ? [...cursors, next] : null),
+      ],
+    );
+    return true;
+  }
+
+  /** @param {string} label @param {string[] | null} cursors */
+  #button(label, cursors) {
+    // Not `disabled`, which would drop the focus on reaching the last page.
+    return h("button", { "aria-disabled": String(!cursors), onclick: () => cursors && this.#turnTo(cursors) }, label);
+  }
+
+  /** @param {string[]} cursors */
+  #turnTo(cursors) {
+    this.#cursors = cursors;
+    this.#reload();
+  }
+}
+
+/** A card with search and cursor paging, both done by the broker. */
+export class PagedList {
   #body = h("div");
-  #footer = h("div.pager");
   #timer = 0;
   #page;
+  #pager;
   #controls;
 
   /**
@@ -27,10 +82,11 @@ export class PagedList {
   constructor(page, title, ...filters) {
     const label = `Search ${title.toLowerCase()}`;
     this.#page = page;
+    this.#pager = new Pager(PAGE_SIZE, page.refresh);
     this.#controls = [input("search", { type: "search", placeholder: label, "aria-label": label }), ...filters];
     for (const control of this.#controls) control.value = page.params[control.name] ?? control.value;
     const toolbar = h("div.toolbar", { oninput: () => this.#filterChanged() }, h("h2", title), this.#controls);
-    this.element = h("section.card", { "aria-label": title }, toolbar, this.#body, this.#footer);
+    this.element = h("section.card", { "aria-label": title }, toolbar, this.#body, this.#pager.element);
   }
 
   get search() {
@@ -38,7 +94,7 @@ export class PagedList {
   }
 
   get query() {
-    return { ...this.#filters(), limit: PAGE_SIZE, cursor: this.#cursors.at(-1) };
+    return { ...this.#filters(), ...this.#pager.query };
   }
 
   /**
@@ -47,33 +103,11 @@ export class PagedList {
    * @param {(items: T[]) => Child} render
    * @param {Child} whenEmpty shown if there are no items although nothing is filtered out
    */
-  show({ items, total, "next-cursor": next }, render, whenEmpty) {
-    const cursors = this.#cursors;
-    if (!items.length && cursors.length) return this.#turnTo(cursors.slice(0, -1));
+  show(list, render, whenEmpty) {
+    if (!this.#pager.show(list)) return;
     const filtered = this.#controls.some((control) => control.name !== "sort" && control.value);
     const nothing = filtered ? empty("No matches", "Shorten the search or clear the filters.") : whenEmpty;
-    patch(this.#body, items.length ? render(items) : nothing);
-    const offset = cursors.length * PAGE_SIZE;
-    patch(
-      this.#footer,
-      (next || offset > 0) && [
-        h("span.muted", `${number(offset + 1)}–${number(offset + items.length)} of ${number(total)}`),
-        this.#pageButton("Previous", offset ? cursors.slice(0, -1) : null),
-        this.#pageButton("Next", next ? [...cursors, next] : null),
-      ],
-    );
-  }
-
-  /** @param {string} label @param {string[] | null} cursors */
-  #pageButton(label, cursors) {
-    // Not `disabled`, which would drop the focus on reaching the last page.
-    return h("button", { "aria-disabled": String(!cursors), onclick: () => cursors && this.#turnTo(cursors) }, label);
-  }
-
-  /** @param {string[]} cursors */
-  #turnTo(cursors) {
-    this.#cursors = cursors;
-    this.#page.refresh();
+    patch(this.#body, list.items.length ? render(list.items) : nothing);
   }
 
   #filters() {
@@ -81,7 +115,7 @@ export class PagedList {
   }
 
   #filterChanged() {
-    this.#cursors = [];
+    this.#pager.rewind();
     saveParams(this.#filters());
     clearTimeout(this.#timer);
     this.#timer = setTimeout(this.#page.refresh, DEBOUNCE_MILLIS);

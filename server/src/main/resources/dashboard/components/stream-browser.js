@@ -1,6 +1,7 @@
 import { describeError, request } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { dateTime } from "../lib/format.js";
+import { toast } from "./dialogs.js";
 import { field, form, input } from "./forms.js";
 import { preview, showMessage } from "./message.js";
 import { streamPath } from "./stream-actions.js";
@@ -48,29 +49,52 @@ export function streamBrowser(stream) {
 
   read().catch((error) => patch(results, notice("bad", describeError(error))));
   const actions = h("button", { onclick: () => (from.value = nextOffset) }, "Next page");
-  const controls = form({ label: "Read", submit: read, actions }, field("Partition", partition), field("From", from));
+  const controls = form(
+    { label: "Read", submit: read, actions },
+    field("Partition", partition),
+    field("Position", from),
+  );
   controls.classList.add("inline");
   return h("div", controls, results);
 }
 
 /** @param {Api.StreamRecord[]} records */
 export function recordsTable(records) {
-  /** @param {Api.StreamRecord} record */
-  const open = (record) =>
-    showMessage(record, [
-      ["QoS", record.qos],
-      ["Key", name(record.key)],
-      ["Partition", record.partition],
-      ["Offset", record.offset],
-      ["Stored", dateTime(record.time)],
-      ["Publisher", name(record.publisher)],
-    ]);
   return table(records, (record) => `${record.partition}:${record.offset}`, {
-    Topic: (record) => h("button.link", { onclick: () => open(record) }, name(record.topic)),
+    Topic: (record) => h("button.link", { onclick: () => showRecord(record) }, name(record.topic)),
     Partition: (record) => String(record.partition),
     Offset: (record) => String(record.offset),
     Stored: (record) => dateTime(record.time),
     Key: (record) => name(record.key),
     Payload: (record) => preview(record.payload),
   });
+}
+
+/** @param {Api.StreamRecord} record */
+function showRecord(record) {
+  showMessage(record, [
+    ["QoS", record.qos],
+    ["Key", name(record.key)],
+    ["Partition", record.partition],
+    ["Offset", record.offset],
+    ["Stored", dateTime(record.time)],
+    ["Publisher", name(record.publisher)],
+  ]);
+}
+
+/**
+ * Loads and shows one stored message.
+ * @param {string} stream @param {{ partition: number, offset: number }} position
+ */
+export async function openRecord(stream, { partition, offset }) {
+  try {
+    /** @type {{ messages: Api.StreamRecord[] }} */
+    const { messages } = await request("GET", `${streamPath(stream)}/messages`, {
+      query: { partition, from: offset, limit: 1 },
+    });
+    if (messages[0]?.offset === offset) showRecord(messages[0]);
+    else toast("The stream no longer holds this message.", "warn");
+  } catch (error) {
+    toast(describeError(error), "bad");
+  }
 }

@@ -12,11 +12,10 @@ export function parseGroup(subscription) {
   return match && { share: match[1] ?? "$queue", filter: match[2] };
 }
 
-/** @param {string} filter @param {string} topic */
-export function matches(filter, topic) {
-  if (topic.startsWith("$") && /^[+#]/.test(filter)) return false;
-  const patterns = filter.split("/");
-  const levels = topic.split("/");
-  const fits = patterns.at(-1) === "#" ? levels.length >= patterns.length - 1 : levels.length === patterns.length;
-  return fits && patterns.every((pattern, i) => ["#", "+", levels[i]].includes(pattern));
+/**
+ * The query parameters that name a group.
+ * @param {Api.GroupId} group
+ */
+export function groupId({ share, filter }) {
+  return { share, filter };
 }

@@ -1,30 +1,43 @@
-/** @import { Child } from "../lib/dom.js" */
 /** @import { Page } from "../lib/page.js" */
 import { Chart } from "../components/chart.js";
-import { actionButton, change } from "../components/dialogs.js";
+import { DeadLetters } from "../components/dead-letters.js";
 import { dropsTable } from "../components/drops.js";
+import { groupActions } from "../components/group-actions.js";
+import { blockedKeysCard, cursorsCard, jobsCard, membersTable } from "../components/group-jobs.js";
+import { GROUP_OPTIONS } from "../components/group-options.js";
+import { flatten, optionList } from "../components/options.js";
 import { PagedList } from "../components/paged-list.js";
-import { table } from "../components/table.js";
-import { badge, bar, card, heading, link, linkButton, name, notice, stat } from "../components/widgets.js";
+import { groupProblems, groupState, problemNotice } from "../components/problems.js";
+import { badge, bar, card, empty, heading, link, linkButton, name, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { NONE, bytes, number, plural } from "../lib/format.js";
+import { NONE, bytes, duration, number } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
-import { groupName } from "../lib/topics.js";
-import { groupState } from "./groups.js";
+import { groupId, groupName } from "../lib/topics.js";
 
-/** @param {Page} page */
+const TOTAL = "All members";
+
+/**
+ * A plain or durable group.
+ * @param {Page} page
+ */
 export function groupView(page) {
-  const { share = "", filter = "" } = page.params;
-  const id = { share, filter };
+  const { share = "", filter } = page.params;
   const [memberRates, groupRates] = [new Rates(), new Rates()];
   const members = new PagedList(page, "Members");
   const deliveries = new Chart("Deliveries per second", page.signal);
   const backlog = new Chart("Backlog", page.signal);
-  const [summary, advice, stats, drops] = [h("span.tags"), h("div.stack"), h("div.stats"), h("div")];
+  const deadLetters = new DeadLetters(page);
+  const [top, bottom] = [h("div.stack", heading(share, link("All groups", "groups"))), h("div.stack")];
 
   page.poll(1000, async (get) => {
     /** @type {Api.Group} */
-    const group = await get("/group", { ...id, ...members.query });
+    const group = await get("/group", { share, filter, ...members.query });
+    if (backlog.needsHistory) {
+      /** @type {Api.History} */
+      const history = await get("/history", groupId(group));
+      deliveries.fill(history, (sample) => [[TOTAL, sample.sent]]);
+      backlog.fill(history, (sample) => [["Messages", sample.backlog]]);
+    }
     // The counters jump when the set of replying nodes changes, so that set is part of their keys.
     const nodes = group.unreachable.join();
     groupRates.record([[nodes, group.delivered]]);
@@ -32,111 +45,72 @@ export function groupView(page) {
     /** @param {Api.Member} member */
     const rate = (member) => memberRates.perSecond(nodes + member["client-id"]);
     const total = groupRates.perSecond(nodes);
-    deliveries.add(
-      group.members.filter((member) => member.connected).map((member) => [member["client-id"], rate(member)]),
-    );
+    /** @type {[string, number | null][]} */
+    const rates = group.members.filter((each) => each.connected).map((each) => [each["client-id"], rate(each)]);
+    deliveries.add([[TOTAL, total], ...rates]);
     backlog.add([["Messages", group.waiting.messages]]);
-    patch(summary, name(groupName(id)), !group.stream && badge(group.strategy), groupState(group));
-    patch(advice, diagnosis(group));
-    patch(stats, groupStats(group, total));
-    patch(drops, dropsTable(group.dropped));
+    patch(top, groupHeading(group, page), groupProblems(group).map(problemNotice), groupStats(group, total));
+    patch(bottom, details(group));
     /** @param {Api.Member} member */
     const shareBar = (member) => {
       const fraction = Math.min(1, total ? (rate(member) ?? 0) / total : member.delivered / (group.delivered || 1));
       return bar(fraction, 1, `${Math.round(100 * fraction)}%`, deliveries.color(member["client-id"]));
     };
-    members.show({ ...group, items: group.members }, (items) => membersTable(items, shareBar, rate), null);
+    const none = empty("No members", ["Workers join by subscribing to ", name(groupName(group))]);
+    members.show({ ...group, items: group.members }, (items) => membersTable(items, shareBar, rate), none);
+    await deadLetters.update(group, get);
   });
 
-  return [
-    heading(
-      share,
-      summary,
-      linkButton("Trace", "traces", { group: groupName(id) }),
-      linkButton("Change strategy", "settings", id),
-      purgeButton(id, page),
-    ),
-    advice,
-    stats,
-    members.element,
-    h("div.columns", deliveries.element, backlog.element),
-    card("Drops by reason", drops),
-  ];
+  return [top, members.element, h("div.columns", deliveries.element, backlog.element), deadLetters.element, bottom];
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function groupHeading(group, page) {
+  const { stream } = group;
+  const summary = h(
+    "span.tags",
+    name(groupName(group)),
+    badge(group.durable ? "durable" : "plain"),
+    badge(group.strategy),
+    groupState(group),
+    stream && link(`Stream ${stream}`, "stream", { stream }),
+  );
+  const trace = linkButton("Trace", "traces", { group: groupName(group) });
+  return heading(group.share, summary, trace, groupActions(group, page));
 }
 
 /** @param {Api.Group} group @param {number | null} rate */
 function groupStats(group, rate) {
+  const { waiting, scale } = group;
   const dropped = sum(Object.values(group.dropped));
-  return [
-    stat("Delivered / s", rate, `${number(group.delivered)} in total`),
-    stat("Backlog", group.waiting.messages, bytes(group.waiting.bytes)),
-    stat("Connected", group.connected, "members"),
-    stat("Acknowledged", group.acknowledged, `${number(group.refused)} rejected`),
-    stat("Redispatched", group.redispatched, `${number(group.waiting.retrying)} awaiting retry`),
+  const dead = group["dead-letters"].waiting;
+  const [oldest, jobTime] = [scale["oldest-job-seconds"], scale["job-seconds"]];
+  const inFlight = `${number(group["in-flight"])} in flight`;
+  return h(
+    "div.stats",
+    stat(
+      "Backlog",
+      waiting.messages,
+      group.durable ? `including ${inFlight}` : `${bytes(waiting.bytes)}, and ${inFlight}`,
+    ),
+    stat("Oldest job", oldest ? duration(oldest) : NONE, "since it was published"),
+    stat("Job time", jobTime === null ? NONE : duration(jobTime), "recent mean"),
+    stat("Workers", group.connected, `${number(scale["useful-workers"])} could be busy now`),
+    stat("Delivered / s", rate, `${number(group.acknowledged)} acknowledged`),
+    stat("Redispatched", group.redispatched, `${number(group.refused)} rejected`),
+    stat("Dead letters", dead, dead === null ? "not kept" : "await a decision", dead ? "warn" : "neutral"),
     stat("Dropped", dropped, "messages", dropped ? "bad" : "neutral"),
-  ];
-}
-
-/** @param {Api.Group} group */
-function diagnosis({ share, filter, stream, waiting, connected }) {
-  if (stream)
-    return notice(
-      "info",
-      "A stream serves this group. Its lag and type are those of the ",
-      link("durable subscription", "subscription", { stream, share, filter }),
-      ".",
-    );
-  if (waiting["dropping-oldest"])
-    return notice(
-      "bad",
-      "Slowing the publishers did not help, so the oldest messages are dropped when the backlog is full. Add workers.",
-    );
-  if (!connected)
-    return notice("warn", "No member is connected. QoS 1 and 2 messages are queued until a worker subscribes.");
-  return (
-    waiting["publishers-slowed"] &&
-    notice("warn", "Publishers are being slowed. Add workers, or look for one whose window stays full.")
   );
 }
 
-/**
- * @param {Api.Member[]} members
- * @param {(member: Api.Member) => Child} share
- * @param {(member: Api.Member) => number | null} rate
- */
-function membersTable(members, share, rate) {
-  return table(members, (member) => member["client-id"], {
-    Client: (member) => link(name(member["client-id"]), "client", { id: member["client-id"] }),
-    Node: (member) => member.node,
-    State: memberState,
-    Share: share,
-    Window: ({ window: size, "window-used": used = 0 }) =>
-      size ? bar(used, size, `${used} / ${size}`, used >= size ? "--warn" : "--muted") : NONE,
-    "Per second": rate,
-    Backlog: (member) => member.queued + (member.backlog ?? 0),
-    Delivered: (member) => member.delivered,
-    Redispatched: (member) => member.redispatched,
-  });
-}
-
-/** @param {Api.Member} member */
-function memberState(member) {
-  if (!member.connected) return badge("Offline");
-  if (member["socket-full"]) return badge("Socket full", "warn");
-  return member["window-used"] === member.window ? badge("Window full", "warn") : badge("Available", "good");
-}
-
-/** @param {{ share: string, filter: string }} query @param {Page} page */
-function purgeButton(query, page) {
-  return actionButton({
-    label: "Purge backlog",
-    destructive: true,
-    question: () => ["Discard all messages in the backlog of ", name(groupName(query)), "? This cannot be undone."],
-    async run() {
-      /** @type {{ purged: number }} */
-      const { purged } = await change("DELETE", "/group/backlog", { query });
-      page.refresh();
-      return `Purged ${plural(purged, "message")}.`;
-    },
-  });
+/** @param {Api.Group} group */
+function details(group) {
+  const options = card("Options in force", optionList(GROUP_OPTIONS, flatten(group.settings)));
+  return [
+    group.stream && [
+      jobsCard(group.jobs, group.stream),
+      h("div.columns", cursorsCard(group.cursors), blockedKeysCard(group.cursors)),
+    ],
+    h("div.columns", options, card("Drops by reason", dropsTable(group.dropped))),
+  ];
 }

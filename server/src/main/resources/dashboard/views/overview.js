@@ -1,13 +1,15 @@
 /** @import { Page } from "../lib/page.js" */
+import { attention } from "../components/attention.js";
 import { Chart } from "../components/chart.js";
 import { dropsTable } from "../components/drops.js";
+import { groupLink, groupState } from "../components/problems.js";
 import { table } from "../components/table.js";
-import { card, heading, notice, stat } from "../components/widgets.js";
+import { card, heading, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { bytes, number, plural } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
 import { groupName } from "../lib/topics.js";
-import { groupLink, groupState, noGroups } from "./groups.js";
+import { noGroups } from "./groups.js";
 
 /** Ranking visits every group, so it is repeated less often than the counters. */
 const RANKING_MILLIS = 5000;
@@ -17,7 +19,7 @@ export function overviewView(page) {
   const rates = new Rates();
   const messages = new Chart("Messages per second", page.signal);
   const backlog = new Chart("Backlog of all groups", page.signal);
-  const [health, stats, drops, groups] = [h("div.stack"), h("div.stats"), h("div"), h("div")];
+  const [problems, stats, drops, groups] = [h("div.stack"), h("div.stats"), h("div"), h("div")];
   let rankedAt = -Infinity;
 
   page.poll(1000, async (get) => {
@@ -35,10 +37,7 @@ export function overviewView(page) {
     const rate = (...names) => rates.perSecond(...nodes.flatMap(({ node }) => names.map((each) => `${each} ${node}`)));
     const incoming = rate("publishes_received", "publishes_submitted");
     const dropRate = rate(...Object.keys(dropped));
-    patch(
-      health,
-      nodes.map((node) => node.health !== "ready" && notice("warn", `Node ${node.node}: ${node.health}`)),
-    );
+
     patch(
       stats,
       stat("Received / s", incoming, `${bytes(rate("payload_bytes_received"))} / s`),
@@ -53,14 +52,17 @@ export function overviewView(page) {
     backlog.add([["Messages", overview.backlog]]);
     patch(drops, dropsTable(dropped, rate));
     if (performance.now() - rankedAt > RANKING_MILLIS) {
-      patch(groups, largestBacklogs(await get("/groups", { sort: "backlog", limit: 5 })));
+      /** @type {Api.GroupList} */
+      const largest = await get("/groups", { sort: "backlog", limit: 5 });
+      patch(groups, largestBacklogs(largest));
+      patch(problems, await attention(get, largest.items));
       rankedAt = performance.now();
     }
   });
 
   return [
-    heading("Overview", "Traffic, backlogs and drops across all nodes."),
-    health,
+    heading("Overview", "Problems, traffic, backlogs and drops across all nodes."),
+    problems,
     stats,
     h("div.columns", messages.element, backlog.element),
     h("div.columns", card("Groups by backlog", groups), card("Drops by reason", drops)),

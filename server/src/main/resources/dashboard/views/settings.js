@@ -1,11 +1,12 @@
-/** @import { Page } from "../lib/page.js" */
+/** @import { Get, Page } from "../lib/page.js" */
 import { actionButton, change } from "../components/dialogs.js";
 import { checkbox, field, form, input, select } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { card, heading, link, linkButton, name, notice } from "../components/widgets.js";
+import { ApiError } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { groupName } from "../lib/topics.js";
-import { navigate } from "../lib/url.js";
+import { navigate, viewUrl } from "../lib/url.js";
 
 /** @type {Record<string, string>} */
 const STRATEGIES = {
@@ -29,6 +30,7 @@ export function settingsView(page) {
   const editor = h("div");
   const rules = h("div");
   page.poll(0, async (get) => {
+    if (group && (await isDurable(group, get))) return location.replace(viewUrl("group", group));
     editor.replaceChildren(sharingForm(await get("/sharing", group), group, page));
     if (!group) patch(rules, rulesTable(await get("/sharing/rules")));
   });
@@ -47,6 +49,21 @@ export function settingsView(page) {
     card(group ? `Group ${groupName(group)}` : "Defaults for all groups", editor),
     !group && card("Settings of one group", scope, rules),
   ];
+}
+
+/**
+ * Rules do not set the type of a durable group; its own page does.
+ * @param {Api.GroupId} group @param {Get} get
+ */
+async function isDurable({ share, filter }, get) {
+  try {
+    /** @type {Api.Group} */
+    const group = await get("/group", { share, filter, limit: 1 });
+    return group.durable;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return false;
+    throw error;
+  }
 }
 
 /** @param {{ rules: Api.Rule[] }} list in order of precedence */

@@ -1,5 +1,6 @@
 /** @import { Page } from "../lib/page.js" */
 import { PagedList } from "../components/paged-list.js";
+import { createGroupButton } from "../components/group-actions.js";
 import { flatten, optionList } from "../components/options.js";
 import {
   STREAM_OPTIONS,
@@ -9,12 +10,13 @@ import {
   streamPath,
 } from "../components/stream-actions.js";
 import { streamBrowser } from "../components/stream-browser.js";
+import { groupLink } from "../components/problems.js";
+import { StreamSearch } from "../components/stream-search.js";
 import { table } from "../components/table.js";
 import { bar, card, empty, heading, link, name, notice } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { bytes, number } from "../lib/format.js";
+import { NONE, bytes, number } from "../lib/format.js";
 import { groupName } from "../lib/topics.js";
-import { subscriptionState } from "./subscription.js";
 
 /** @param {Page} page */
 export function streamsView(page) {
@@ -32,12 +34,12 @@ export function streamsView(page) {
         "rotamq streams create orders --topic 'orders/#'",
       ),
     );
-    patch(content, streams.map(unavailablePartitions), streams.length > 0 && durableSubscriptions(streams));
+    patch(content, streams.map(unavailablePartitions));
   });
   return [
-    heading("Streams", "Partitioned logs on disk, and the durable subscriptions that read them.", createStreamButton()),
-    list.element,
+    heading("Streams", "Partitioned logs on disk, which durable groups read.", createStreamButton()),
     content,
+    list.element,
   ];
 }
 
@@ -49,14 +51,14 @@ function streamsTable(streams) {
     Size: (stream) => bytes(stream.bytes),
     Messages: (stream) => stream.messages,
     Partitions: (stream) => stream.partitions,
-    Subscriptions: (stream) => stream.subscriptions.length,
+    Groups: (stream) => stream.subscriptions.length,
   });
 }
 
 /** @param {Page} page */
 export function streamView(page) {
   const { stream: streamName = "" } = page.params;
-  const [content, messages] = [h("div.stack"), card("Messages")];
+  const [content, details, messages] = [h("div.stack"), h("div.columns"), card("Browse a partition")];
   let browsing = false;
   page.poll(2000, async (get) => {
     /** @type {Api.Stream} */
@@ -66,18 +68,22 @@ export function streamView(page) {
       heading(
         stream.name,
         ["Captures ", name(stream.topics.join(", ")), ", keyed by ", name(stream.key)],
+        createGroupButton(stream.name),
         editStreamButton(stream, page),
         deleteStreamButton(stream),
       ),
       unavailablePartitions(stream),
-      durableSubscriptions([stream]),
+      card("Durable groups", groupsTable(stream)),
+    );
+    patch(
+      details,
       card("Partitions", partitionsTable(stream)),
       card("Options", optionList(STREAM_OPTIONS, flatten(stream))),
     );
     if (!browsing) messages.append(streamBrowser(stream));
     browsing = true;
   });
-  return [content, messages];
+  return [content, new StreamSearch(streamName, page).element, messages, details];
 }
 
 /** @param {Api.Stream} stream */
@@ -95,38 +101,18 @@ function partitionsTable({ offsets, messages }) {
     ...(offsets[0]?.leader && { Leader: (each) => each.leader }),
     Messages: ({ start, end }) => bar(end - start, messages, number(end - start)),
     Size: (each) => bytes(each.bytes),
-    "First offset": (each) => String(each.start),
-    "Next offset": (each) => String(each.end),
+    Offsets: ({ start, end }) => (end > start ? `${start}–${end - 1}` : NONE),
   });
 }
 
-/** @param {Api.Stream[]} streams at least one */
-function durableSubscriptions(streams) {
-  const title = "Durable subscriptions";
-  const rows = streams.flatMap((stream) => stream.subscriptions.map((each) => ({ ...each, stream: stream.name })));
-  if (!rows.length)
-    return card(
-      title,
-      empty(
-        "No subscriptions yet",
-        "Declare one, then start workers on its share group:",
-        `rotamq streams subscribe ${streams[0].name} workers`,
-      ),
-    );
-  const largest = Math.max(...rows.map((row) => row.lag));
-  return card(
-    title,
-    table(rows, groupName, {
-      Subscription: ({ stream, share, filter }) => [
-        link(name(share), "subscription", { stream, share, filter }),
-        h("small", name(filter)),
-      ],
-      State: subscriptionState,
-      Type: (row) => row.type,
-      Lag: (row) => bar(row.lag, largest, number(row.lag)),
-      Consumers: (row) => row.consumers.length,
-      "Blocked keys": (row) => row["blocked-keys"],
-      "Dead letters": (row) => row.counts["dead-lettered"] ?? 0,
-    }),
-  );
+/** @param {Api.Stream} stream */
+function groupsTable({ subscriptions }) {
+  if (!subscriptions.length) return empty("No groups yet", "Create a durable group, then start its workers.");
+  const largest = Math.max(...subscriptions.map((each) => each.lag));
+  return table(subscriptions, groupName, {
+    Group: groupLink,
+    Type: (each) => each.type,
+    Backlog: (each) => bar(each.lag, largest, number(each.lag)),
+    Workers: (each) => each.consumers.length,
+  });
 }

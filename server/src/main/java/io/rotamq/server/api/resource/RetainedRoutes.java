@@ -60,7 +60,7 @@ public final class RetainedRoutes implements ApiModule {
     private Page list(ApiRequest request) throws ApiException {
         PageRequest paging = PageRequest.of(request);
         TopicFilter filter =
-                GroupName.parseFilter(
+                Refusals.parseFilter(
                         request.query("filter").filter(text -> !text.isEmpty()).orElse("#"));
         PageCollector<Message> page = new PageCollector<>(paging);
         admin.forEachRetained(

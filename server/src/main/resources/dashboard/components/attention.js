@@ -1,0 +1,69 @@
+/** @import { Child } from "../lib/dom.js" */
+/** @import { Get } from "../lib/page.js" */
+import { h } from "../lib/dom.js";
+import { plural } from "../lib/format.js";
+import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
+import { table } from "./table.js";
+import { badge, card, link, notice } from "./widgets.js";
+
+const MAX_GROUPS = 8;
+
+/** @typedef {{ key: string, badge: Child, where: Child, text: string, fix?: string }} Row */
+
+/**
+ * Loads and draws everything that needs an operator, the most urgent first.
+ * @param {Get} get
+ * @param {Api.GroupSummary[]} largest the groups with the largest backlogs, which may be slowing or dropping
+ */
+export async function attention(get, largest) {
+  /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }]} */
+  const [cluster, troubled, growing] = await Promise.all([
+    get("/cluster"),
+    get("/groups", { problems: "true", sort: "backlog", limit: MAX_GROUPS }),
+    get("/history/growing"),
+  ]);
+  const problems = [
+    ...[...troubled.items, ...largest].flatMap((group) => groupProblems(group).map((problem) => ({ group, problem }))),
+    ...growing.items.slice(0, MAX_GROUPS).map((group) => ({ group, problem: growthProblem(group) })),
+    ...(troubled.problems ?? []).map((problem) => ({ group: null, problem })),
+  ].sort((a, b) => urgency(a.problem) - urgency(b.problem));
+  /** @type {Row[]} */
+  const groupRows = problems.map(({ group, problem }) => ({
+    ...problem,
+    key: group ? `${problem.kind} ${group.share}/${group.filter}` : problem.text,
+    badge: problemBadge(problem),
+    where: group ? groupLink(group) : link("Settings", "settings"),
+  }));
+  const rows = [...new Map([...clusterRows(cluster), ...groupRows].map((row) => [row.key, row])).values()];
+  if (!rows.length) return notice("good", "Nothing needs attention.");
+  return card(
+    "Needs attention",
+    table(rows, (row) => row.key, {
+      Problem: (row) => row.badge,
+      Where: (row) => row.where,
+      Details: (row) => [row.text, h("small", row.fix)],
+    }),
+    troubled.total > MAX_GROUPS &&
+      h("div.pager", link(`All ${plural(troubled.total, "group")} with problems`, "groups", { problems: "true" })),
+  );
+}
+
+/** @param {Api.Cluster} cluster @returns {Row[]} */
+function clusterRows({ nodes, unreachable, replication }) {
+  /** @param {string} label @param {"warn" | "bad"} tone @param {string} text */
+  const row = (label, tone, text) => ({
+    key: text,
+    badge: badge(label, tone),
+    where: link("Cluster", "cluster"),
+    text,
+  });
+  const { leaderless = 0, "under-replicated": under = 0 } = replication ?? {};
+  return [
+    ...unreachable.map((node) => row("No reply", "bad", `Node ${node} does not reply`)),
+    ...(leaderless ? [row("No leader", "bad", `${plural(leaderless, "Raft group")} without a leader`)] : []),
+    ...(under ? [row("Under-replicated", "warn", `${plural(under, "Raft group")} with too few replicas in sync`)] : []),
+    ...nodes
+      .filter((node) => node.health !== "ready")
+      .map((node) => row("Node health", "warn", `Node ${node.node}: ${node.health}`)),
+  ];
+}

@@ -1,0 +1,181 @@
+// The buttons that create and change groups.
+/** @import { Page } from "../lib/page.js" */
+/** @import { Options } from "./options.js" */
+import { plural } from "../lib/format.js";
+import { groupId, groupName } from "../lib/topics.js";
+import { navigate } from "../lib/url.js";
+import { actionButton, change } from "./dialogs.js";
+import { POSITION_HINT, field, input } from "./forms.js";
+import { DURABLE_TYPES, GROUP_OPTIONS } from "./group-options.js";
+import { changedOptions, flatten, optionFields } from "./options.js";
+import { RETENTION_OPTIONS, streamPath } from "./stream-actions.js";
+import { name } from "./widgets.js";
+
+/** @param {Api.Group} group @param {Page} page */
+export function groupActions(group, page) {
+  const actions = group.durable ? [seekButton, deleteButton] : [makeDurableButton, purgeButton];
+  return [editButton, pauseButton, ...actions].map((button) => button(group, page));
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function editButton(group, page) {
+  const options = { ...GROUP_OPTIONS, strategy: { ...GROUP_OPTIONS.strategy, choices: group.strategies } };
+  const before = flatten(group.settings);
+  if (group.durable) delete before.key; // the stream's, and fixed
+  return actionButton({
+    label: "Edit options",
+    confirm: "Save",
+    refusal: group["read-only"],
+    question: () => "A change applies to the next job. Other options stay as they are.",
+    fields: () => optionFields(options, before),
+    async run(values) {
+      const body = changedOptions(options, before, values);
+      if (!Object.keys(body).length) return "Nothing has changed.";
+      await change("PATCH", "/group", { query: groupId(group), body });
+      page.refresh();
+      return "Saved and in force.";
+    },
+  });
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function pauseButton(group, page) {
+  const { paused } = group;
+  return actionButton({
+    label: paused ? "Resume" : "Pause",
+    question: () =>
+      paused ? "Deliver messages again?" : "Stop deliveries? Running jobs finish, and the backlog grows.",
+    async run() {
+      await change("POST", paused ? "/group/resume" : "/group/pause", { query: groupId(group), body: {} });
+      page.refresh();
+      return paused ? "Group resumed." : "Group paused.";
+    },
+  });
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function seekButton(group, page) {
+  return actionButton({
+    label: "Seek",
+    destructive: true,
+    question: () => "Seeking back delivers messages again. Seeking forward skips unacknowledged messages.",
+    fields: () => [
+      field("Position", input("to", { required: true }), `earliest, latest, an offset or a time. ${POSITION_HINT}`),
+      field("Partition", input("partition", { type: "number", min: 0, placeholder: "All" })),
+    ],
+    async run({ to, partition }) {
+      const body = { to: to.trim(), partition: partition ? Number(partition) : undefined };
+      /** @type {{ to: string }} */
+      const answer = await change("POST", "/group/seek", { query: groupId(group), body });
+      page.refresh();
+      return `Cursor moved to ${answer.to}.`;
+    },
+  });
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function makeDurableButton(group, page) {
+  /** @type {Options} */
+  const options = {
+    stream: { label: "Stream", hint: "Empty: the one that covers the filter, or a new one." },
+    type: { label: "Type", hint: "automatic keeps the order that the group has now.", choices: ["", ...DURABLE_TYPES] },
+    partitions: { label: "Partitions", hint: "Of a new stream." },
+    key: { label: "Key", hint: "Of a new stream: client-id, topic, topic-level:N or user-property:NAME." },
+    ...RETENTION_OPTIONS,
+  };
+  const blank = Object.fromEntries(Object.keys(options).map((key) => [key, ""]));
+  delete blank["retention.until-acknowledged"];
+  return actionButton({
+    label: "Make durable",
+    question: () =>
+      "A stream will store this group's messages, also while no worker runs. Workers stay connected and finish the " +
+      "present backlog first. Every field is optional.",
+    fields: () => optionFields(options, blank),
+    async run(values) {
+      const body = changedOptions(options, blank, values);
+      await change("POST", "/group/make-durable", { query: groupId(group), body });
+      page.refresh();
+      return "The group is durable.";
+    },
+  });
+}
+
+/** @param {Api.Group} group @param {Page} page */
+function purgeButton(group, page) {
+  return actionButton({
+    label: "Purge backlog",
+    destructive: true,
+    question: () => ["Discard all messages in the backlog of ", name(groupName(group)), "? This cannot be undone."],
+    async run() {
+      /** @type {{ purged: number }} */
+      const { purged } = await change("DELETE", "/group/backlog", { query: groupId(group) });
+      page.refresh();
+      return `Purged ${plural(purged, "message")}.`;
+    },
+  });
+}
+
+/** @param {Api.Group} group */
+function deleteButton(group) {
+  const path = `${streamPath(group.stream ?? "")}/subscriptions/${encodeURIComponent(group.share)}`;
+  return actionButton({
+    label: "Delete group",
+    destructive: true,
+    refusal: group["read-only"],
+    question: () => [
+      "Delete ",
+      name(groupName(group)),
+      ` and its position, with a backlog of ${plural(group.waiting.messages, "message")}? The stream stays.`,
+    ],
+    async run() {
+      await change("DELETE", path, { query: { filter: group.filter } });
+      navigate("groups");
+      return "Group deleted.";
+    },
+  });
+}
+
+/**
+ * Creates a durable group; a plain one appears when its first worker subscribes.
+ * @param {string} [stream] if not given, the user names it
+ */
+export function createGroupButton(stream) {
+  /** @type {Options} */
+  const options = {
+    share: { label: "Share name", hint: "Workers subscribe to $share/NAME/FILTER.", required: true },
+    filter: { label: "Topic filter", hint: "Empty: the stream's, if it has only one." },
+    type: GROUP_OPTIONS.strategy,
+    start: { label: "Start", hint: "earliest, latest, an age or a time." },
+    ...GROUP_OPTIONS,
+  };
+  const defaults = {
+    share: "",
+    filter: "",
+    type: "shared",
+    start: "earliest",
+    settle: "puback",
+    "unmatched-keys": "skip",
+    "max-inflight": 0,
+    "ack-timeout": "0s",
+    "max-attempts": 0,
+    "on-reject": "discard",
+    "retry-delay": "100ms",
+    "max-retry-delay": "1m",
+    "dead-letter-topic": "",
+  };
+  return actionButton({
+    label: "Create durable group",
+    question: () => "A durable group reads a stream, and keeps its position while no worker runs.",
+    fields: () => [
+      !stream && field("Stream", input("stream", { required: true }), "Its name, as listed under Streams."),
+      optionFields(options, defaults),
+    ],
+    async run(values) {
+      const path = `${streamPath(stream ?? values.stream.trim())}/subscriptions`;
+      /** @type {Api.GroupId} */
+      const group = await change("POST", path, { body: changedOptions(options, defaults, values) });
+      navigate("group", groupId(group));
+      return "Group created.";
+    },
+  });
+}

@@ -1,0 +1,91 @@
+// What is wrong with a group, as the broker reports it.
+/** @import { Tone } from "./widgets.js" */
+import { h } from "../lib/dom.js";
+import { number } from "../lib/format.js";
+import { badge, link, name, notice } from "./widgets.js";
+
+/**
+ * Most urgent first.
+ * @type {Record<string, [string, Tone]>}
+ */
+const KINDS = {
+  partitions_unavailable: ["Unavailable", "bad"],
+  dropping: ["Dropping", "bad"],
+  no_workers: ["No workers", "bad"],
+  stuck_job: ["Stuck job", "bad"],
+  disk_quota: ["Disk quota", "warn"],
+  growing: ["Growing backlog", "warn"],
+  lagging: ["Lagging", "warn"],
+  paused: ["Paused", "warn"],
+  backpressure: ["Backpressure", "warn"],
+  dead_letters: ["Dead letters", "warn"],
+  dead_letters_unreachable: ["Dead letters not kept", "warn"],
+  rejections_discarded: ["Rejections discarded", "warn"],
+  unmatched_rule: ["Unused rule", "warn"],
+};
+
+/**
+ * Replace the broker's advice where that names a command.
+ * @type {Record<string, string>}
+ */
+const FIXES = {
+  stuck_job: "If it hangs, disconnect it on its page. With an acknowledgement timeout, such jobs return by themselves.",
+  paused: "Resume it on the group's page.",
+  dead_letters: "Redrive or discard them on the group's page.",
+};
+
+/** @param {Api.Problem} problem */
+export function urgency({ kind }) {
+  const index = Object.keys(KINDS).indexOf(kind);
+  return index < 0 ? Infinity : index;
+}
+
+/** @param {Api.Problem} problem */
+export function problemBadge({ kind }) {
+  return badge(...(KINDS[kind] ?? [kind.replaceAll("_", " "), "warn"]));
+}
+
+/** @param {Api.Problem} problem */
+export function problemNotice({ kind, text, fix }) {
+  return notice(KINDS[kind]?.[1] ?? "warn", text, h("small", fix));
+}
+
+/** @param {Api.GroupBase} group */
+export function groupProblems({ problems, waiting }) {
+  const all = problems.map((problem) => ({ ...problem, fix: FIXES[problem.kind] ?? problem.fix }));
+  if (waiting["dropping-oldest"])
+    all.push({
+      kind: "dropping",
+      text: "The oldest messages are dropped when the backlog is full",
+      fix: "Add workers.",
+    });
+  else if (waiting["publishers-slowed"])
+    all.push({
+      kind: "backpressure",
+      text: "Publishers are being slowed",
+      fix: "Add workers, or look for a stuck one.",
+    });
+  return all.sort((a, b) => urgency(a) - urgency(b));
+}
+
+/** @param {Api.GrowingGroup} group @returns {Api.Problem} */
+export function growthProblem({ from, to }) {
+  return {
+    kind: "growing",
+    text: `The backlog grew from ${number(from)} to ${number(to)} in the last minute`,
+    fix: "Add workers, up to the number that the group's page says could be busy.",
+  };
+}
+
+/** @param {Api.GroupBase} group */
+export function groupState(group) {
+  const [worst] = groupProblems(group);
+  if (worst) return problemBadge(worst);
+  if (!group.connected) return badge("No workers");
+  return group.waiting.messages ? badge("Working", "info") : badge("Keeping up", "good");
+}
+
+/** @param {Api.GroupId} group */
+export function groupLink({ share, filter }) {
+  return [link(name(share), "group", { share, filter }), h("small", name(filter))];
+}
