@@ -61,6 +61,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Group $share/{{ $labels.share }}/{{ $labels.filter }} has {{ $value }} dead letters to redrive or discard.
+      - alert: RotaMQGroupDiskHigh
+        expr: max by (job, share, filter) (rotamq_share_group_disk_bytes / (rotamq_share_group_disk_quota_bytes > 0)) > 0.8
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The backlog of $share/{{ $labels.share }}/{{ $labels.filter }} uses {{ $value | humanizePercentage }} of its disk quota.
   - name: rotamq-node
     rules:
       # The jobs that scrape RotaMQ. A job stays one while it has targets, however long they are down.
@@ -97,6 +103,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Queues on {{ $labels.instance }} use {{ $value | humanizePercentage }} of limits.memory.
+      - alert: RotaMQQueueDiskHigh
+        expr: rotamq_queue_disk_bytes / (rotamq_queue_disk_limit_bytes > 0) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Queues on {{ $labels.instance }} use {{ $value | humanizePercentage }} of storage.queues.max-bytes.
       - alert: RotaMQHeapHigh
         expr: jvm_memory_used_bytes{area="heap"} / jvm_memory_max_bytes > 0.9 and on (job, instance) rotamq_sessions
         for: 10m

@@ -198,7 +198,7 @@ components:
     GroupTotals:
       allOf: [{$ref: "#/components/schemas/DeliveryCounts"}]
       type: object
-      required: [share, filter, strategy, rule, stream, connected, next, waiting, dropped, durable, paused, in-flight, dead-letters, scale, problems]
+      required: [share, filter, strategy, rule, stream, connected, next, waiting, dropped, durable, paused, in-flight, disk, dead-letters, scale, problems]
       properties:
         share: {type: string}
         filter: {type: string}
@@ -215,7 +215,11 @@ components:
         disk:
           type: object
           description: The part of a plain group's backlog that is on disk
-          properties: {messages: {type: integer}, bytes: {type: integer}, quota: {type: integer}}
+          properties:
+            messages: {type: integer}
+            bytes: {type: integer}
+            quota: {type: integer, description: The bytes at which it counts as full; 0 while all is in memory}
+            replaces-default-limits: {type: boolean, description: "The quota bounds the backlog, and not the default of max-messages"}
         dead-letters:
           type: object
           required: [topic, stream, waiting]

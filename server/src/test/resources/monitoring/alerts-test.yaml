@@ -62,16 +62,25 @@ tests:
           - exp_labels: {job: mqtt, instance: a, severity: warning}
             exp_annotations:
               summary: Node a had to rebuild a replica. Check its disk, then empty replication/damaged.
-  - name: a plain group falls behind, while a durable one has its own alert
+  - name: a plain group falls behind and fills its disk quota, while a durable one has its own alert
     interval: 1m
     input_series:
       - {series: 'rotamq_share_group_info{job="mqtt", share="p", filter="t"}', values: 1x10}
       - {series: 'rotamq_share_group_info{job="mqtt", share="d", filter="t", stream="s"}', values: 1x10}
       - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="p", filter="t"}', values: 360x10}
       - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="d", filter="t"}', values: 360x10}
+      - {series: 'rotamq_share_group_disk_bytes{job="mqtt", share="p", filter="t"}', values: 90x10}
+      - {series: 'rotamq_share_group_disk_quota_bytes{job="mqtt", share="p", filter="t"}', values: 100x10}
+      - {series: 'rotamq_share_group_disk_bytes{job="mqtt", share="d", filter="t"}', values: 1x10}
+      - {series: 'rotamq_share_group_disk_quota_bytes{job="mqtt", share="d", filter="t"}', values: 0x10}
     alert_rule_test:
       - eval_time: 8m
         alertname: RotaMQGroupLagging
         exp_alerts:
           - exp_labels: {job: mqtt, share: p, filter: t, severity: warning}
             exp_annotations: {summary: Plain group $share/p/t is 6m 0s behind.}
+      - eval_time: 8m
+        alertname: RotaMQGroupDiskHigh
+        exp_alerts:
+          - exp_labels: {job: mqtt, share: p, filter: t, severity: critical}
+            exp_annotations: {summary: The backlog of $share/p/t uses 90% of its disk quota.}

@@ -1,5 +1,6 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Metrics per group of either kind. Each covers this node only, so that sums over a cluster are
@@ -77,6 +79,7 @@ public final class GroupMetrics implements MetricsSource {
                     each.deadLetters());
             scale(series, state);
 
+            disk(series, groups.find(each.name()));
             members(series, snapshot.members());
             counters(series, state, snapshot);
         }
@@ -125,6 +128,14 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge("backlog_bytes", "Bytes in the backlog of a plain group", backlog.bytes());
         series.gauge("backpressure", "1 while publishers are slowed", backlog.behind() ? 1 : 0);
         series.gauge("paused", "1 while the group is paused", state.paused() ? 1 : 0);
+    }
+
+    private static void disk(Series series, @Nullable Group group) {
+        PagedUsage usage = group == null ? PagedUsage.NONE : group.paged();
+        series.gauge(
+                "disk_bytes", "Bytes of the backlog that have been moved to disk", usage.bytes());
+        series.gauge(
+                "disk_quota_bytes", "Bytes that the backlog may have on disk now", usage.quota());
     }
 
     private static void scale(Series series, GroupState state) {

@@ -1,6 +1,8 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
@@ -11,13 +13,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One node's part of a group as JSON. */
 final class GroupViews {
     private GroupViews() {}
 
-    /** An item of the list of groups. */
-    static Map<String, Object> summary(GroupSnapshot group, Tally.Counts counts) {
+    /**
+     * An item of the list of groups.
+     *
+     * @param live null if the group has no session
+     */
+    static Map<String, Object> summary(GroupSnapshot group, @Nullable Group live) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("share", group.shareName());
         view.put("filter", group.filter());
@@ -28,9 +35,10 @@ final class GroupViews {
         view.put("connected", group.connected());
 
         view.put("next", group.next());
-        view.putAll(counts(counts));
+        view.putAll(counts(live == null ? Tally.Counts.NONE : live.totals()));
         view.put("waiting", waiting(group.waiting()));
 
+        view.put("disk", disk(live));
         view.put("dropped", drops(group.drops()));
         return view;
     }
@@ -81,6 +89,19 @@ final class GroupViews {
         view.put("publishers-slowed", waiting.behind());
         view.put("dropping-oldest", waiting.dropping());
         view.put("retrying", waiting.retrying());
+        return view;
+    }
+
+    private static Map<String, Object> disk(@Nullable Group group) {
+        PagedUsage usage = group == null ? PagedUsage.NONE : group.paged();
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("messages", usage.messages());
+        view.put("bytes", usage.bytes());
+        view.put("quota", usage.quota());
+        view.put(
+                "replaces-default-limits",
+                group != null
+                        && group.maximumPending() > group.settings().backlog().maximumMessages());
         return view;
     }
 

@@ -4,7 +4,6 @@ import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.core.share.Tally;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.Futures;
@@ -52,10 +51,7 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
             parts.put(
                     name.toString(),
                     Map.of(
-                            "summary",
-                                    GroupViews.summary(
-                                            snapshot,
-                                            group == null ? Tally.Counts.NONE : group.totals()),
+                            "summary", GroupViews.summary(snapshot, group),
                             "load", GroupFigures.of(snapshot),
                             "members",
                                     group == null

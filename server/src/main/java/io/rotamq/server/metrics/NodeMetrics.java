@@ -3,6 +3,7 @@ package io.rotamq.server.metrics;
 import io.rotamq.core.Node;
 import io.rotamq.core.latency.Histogram;
 import io.rotamq.core.latency.Latency;
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -48,6 +49,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
         }
         refusals(sink);
         latencies(sink);
+        disk(sink, node.pageBudget());
 
         long connections =
                 node.total(Counter.CONNECTIONS_OPENED) - node.total(Counter.CONNECTIONS_CLOSED);
@@ -107,6 +109,21 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
                 }
             }
         }
+    }
+
+    private static void disk(MetricsSink sink, PageBudget budget) {
+        sink.gauge(
+                PREFIX + "queue_disk_bytes",
+                "Bytes of queues that have been moved to disk",
+                (double) budget.used());
+        sink.gauge(
+                PREFIX + "queue_disk_messages",
+                "Messages of queues that have been moved to disk",
+                (double) budget.messages());
+        sink.gauge(
+                PREFIX + "queue_disk_limit_bytes",
+                "The value of storage.queues.max-bytes",
+                (double) budget.limit());
     }
 
     private static String label(StrategyName strategy) {

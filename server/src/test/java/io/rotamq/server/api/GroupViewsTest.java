@@ -138,6 +138,34 @@ class GroupViewsTest {
     }
 
     @Test
+    void showsHowMuchOfItsDiskQuotaABacklogUses(@TempDir Path data) {
+        try (ApiBroker small =
+                new ApiBroker(
+                        "storage.enabled=true",
+                        "node.data=" + data,
+                        "limits.memory=16MiB",
+                        "storage.queues.max-bytes=32MiB")) {
+            TestGroup group = new TestGroup(small, "plain", "random");
+            group.offlineWorker();
+            RawClient publisher = small.client("publisher");
+
+            for (int i = 0;
+                    i < 500 && group.problems().stream().noneMatch("disk_quota"::equals);
+                    i++) {
+                publisher.publish(group.name + "/1", "x".repeat(64 << 10), 1);
+            }
+
+            assertThat(group.output("groups show NAME"))
+                    .containsPattern("on disk +\\d+ messages")
+                    .contains("instead of the default backlog limits", "% of its disk quota");
+            assertThat(Double.parseDouble(group.metric("disk_bytes")))
+                    .isBetween(2e6, Double.parseDouble(group.metric("disk_quota_bytes")));
+            assertThat(small.send("GET", "/metrics", "").body())
+                    .contains("rotamq_queue_disk_limit_bytes 3.3554432E7");
+        }
+    }
+
+    @Test
     void explainNamesSubscribersAndStreamsWithoutAClient() {
         TestGroup group = new TestGroup(api, "plain", "random");
         assertThat(group.output("explain -t NAME/1"))
