@@ -1,5 +1,6 @@
 package io.rotamq.compatibility;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,6 +14,9 @@ enum Release {
     /** It has no streams, replication, tokens or worker library. */
     FIRST("0070dc1"),
     SECOND("95ac57b");
+
+    /** Usage errors that have become commands, with what must hold instead. */
+    private static final Map<String, String> NOW_ACCEPTED = Map.of("exit 2 groups show g --admin=URL", "exit 0 groups show g --admin=URL");
 
     private final String commit;
 
@@ -29,7 +33,7 @@ enum Release {
     /** Additions are free. */
     void assertNothingLost(String list, Set<String> current) throws IOException {
         assertThat(lines(list))
-                .filteredOn(line -> !current.contains(line))
+                .filteredOn(line -> !current.contains(NOW_ACCEPTED.getOrDefault(line, line)))
                 .as("lost from %s of %s", list, commit)
                 .isEmpty();
     }
