@@ -1,12 +1,12 @@
 package io.rotamq.compatibility;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The releases whose fixtures {@link Recorder} wrote. */
@@ -16,7 +16,8 @@ enum Release {
     SECOND("95ac57b");
 
     /** Usage errors that have become commands, with what must hold instead. */
-    private static final Map<String, String> NOW_ACCEPTED = Map.of("exit 2 groups show g --admin=URL", "exit 0 groups show g --admin=URL");
+    private static final Map<String, String> NOW_ACCEPTED =
+            Map.of("exit 2 groups show g --admin=URL", "exit 0 groups show g --admin=URL");
 
     private final String commit;
 

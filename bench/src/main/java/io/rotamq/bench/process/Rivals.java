@@ -81,6 +81,31 @@ public final class Rivals {
 
     /** NATS JetStream, clustered if there is more than one server. */
     public Rival nats(int servers) throws IOException {
+        return nats(servers, List.of());
+    }
+
+    /** A NATS cluster that clients reach through its MQTT listeners on these ports. */
+    public Rival natsMqtt(List<Integer> ports) throws IOException {
+        Rival cluster = nats(ports.size(), ports);
+        return new Rival(
+                cluster.name(),
+                new BrokerAddress("127.0.0.1", ports.getFirst()),
+                cluster.processes(),
+                false);
+    }
+
+    private List<String> mqttOptions(List<Integer> ports, int server) throws IOException {
+        if (ports.isEmpty()) {
+            return List.of();
+        }
+        Path file =
+                Files.writeString(
+                        newDirectory().resolve("nats.conf"),
+                        "mqtt { listen: \"127.0.0.1:" + ports.get(server) + "\" }\n");
+        return List.of("--config", file.toString());
+    }
+
+    private Rival nats(int servers, List<Integer> mqttPorts) throws IOException {
         List<String> routes = new ArrayList<>();
         for (int i = 0; i < servers; i++) {
             routes.add("nats://" + freeAddress());
@@ -108,6 +133,7 @@ public final class Rivals {
                                     name,
                                     "--store_dir",
                                     newDirectory(),
+                                    mqttOptions(mqttPorts, processes.size()),
                                     cluster)));
         }
         Child first = processes.getFirst();

@@ -9,6 +9,7 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
+import io.rotamq.bench.table.stream.ReplicatedFleetTable;
 import io.rotamq.bench.table.stream.ReplicatedStreamsTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
@@ -38,6 +39,7 @@ final class Tables implements Iterable<String> {
         tables.put("cluster", new ClusterTable());
         tables.put("node-failure", new NodeFailureTable());
         tables.put("subscriptions", new SubscriptionsTable());
+        tables.put("replicated-fleet", new ReplicatedFleetTable());
         tables.put("replicated-streams", new ReplicatedStreamsTable());
         tables.put("failover", new FailoverTable());
         tables.put("partitions", new PartitionsTable());

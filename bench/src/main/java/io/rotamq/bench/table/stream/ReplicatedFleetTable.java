@@ -1,0 +1,155 @@
+package io.rotamq.bench.table.stream;
+
+import io.rotamq.bench.measure.Build;
+import io.rotamq.bench.measure.Column;
+import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.Sample;
+import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.measure.Usage;
+import io.rotamq.bench.process.Cluster;
+import io.rotamq.bench.process.Node;
+import io.rotamq.bench.process.Rival;
+import io.rotamq.bench.process.Target;
+import io.rotamq.launcher.FreePort;
+import io.rotamq.launcher.Wait;
+import io.rotamq.tools.bench.load.RunListener;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Three replicas under many slow publishers, and idle afterwards. Each broker runs alone, since
+ * compilers and heartbeats use CPU without any load. CPU is in cores of all three servers.
+ */
+public final class ReplicatedFleetTable implements Table {
+
+    private static final List<Integer> RATES = List.of(300, 3_000);
+    private static final int PARTITIONS = 6;
+
+    /** A slow load warms up for this many times the usual period. */
+    private static final int WARMUP_FACTOR = 4;
+
+    private static final String SESSION = "durable --mqtt 3.1.1";
+
+    @Override
+    public void measure(Harness harness) throws IOException {
+        harness.header(
+                "Workload",
+                "Broker",
+                "Cores",
+                "Of which the compiler",
+                "PUBACK p50, ms",
+                "PUBACK p99, ms");
+        for (Build build : harness.builds()) {
+            for (String workload : List.of("Stream", "Session")) {
+                if (wants(harness, workload)) {
+                    Cluster cluster = build.cluster("cluster.replicas=3");
+                    String load =
+                            workload.equals("Session")
+                                    ? SESSION
+                                    : StreamSetup.declare(cluster, "t", PARTITIONS, "key_shared")
+                                            + " --keys 500 --subscribers 12 --subscribe-at"
+                                            + " N1,N2,N3";
+                    rows(harness, workload, cluster, load + " --publish-to N1,N2,N3");
+                    idle(harness, workload + ", idle", cluster);
+                    cluster.nodes().forEach(Node::kill);
+                    cluster.etcd().close();
+                }
+            }
+        }
+        if (harness.wantsRivals() && wants(harness, "Session")) {
+            List<Integer> ports = Stream.generate(FreePort::take).limit(3).toList();
+            try (Rival nats = harness.rivals().natsMqtt(ports)) {
+                // The first client makes it create its streams.
+                Wait.until(
+                        "NATS to serve MQTT",
+                        () ->
+                                harness.run(nats, SESSION + " --messages 1", new RunListener() {})
+                                        .errors()
+                                        .isEmpty());
+                rows(
+                        harness,
+                        "Session",
+                        nats,
+                        SESSION
+                                + " --publish-to "
+                                + ports.stream()
+                                        .map(port -> "127.0.0.1:" + port)
+                                        .collect(Collectors.joining(",")));
+            }
+        }
+    }
+
+    private static boolean wants(Harness harness, String workload) {
+        return RATES.stream().anyMatch(rate -> harness.wants(label(workload, rate)));
+    }
+
+    private static String label(String workload, int rate) {
+        return workload + ", " + rate + "/s";
+    }
+
+    private static void rows(Harness harness, String workload, Target broker, String scenario)
+            throws IOException {
+        for (int rate : RATES) {
+            if (!harness.wants(label(workload, rate))) {
+                continue;
+            }
+            String load = scenario + " --publishers " + harness.scaled(500) + " --rate " + rate;
+            long warmup =
+                    Math.round(harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.5));
+            if (warmup > 0) {
+                harness.progress(broker.name() + ": " + load);
+                harness.verify(
+                        broker,
+                        load,
+                        harness.run(
+                                broker,
+                                load + " --warmup 0 --duration " + warmup + "s",
+                                new RunListener() {}));
+            }
+            List<Sample> runs = new ArrayList<>();
+            for (int run = 0; run < harness.runs(); run++) {
+                runs.add(harness.sample(broker, load));
+            }
+            harness.row(
+                    label(workload, rate),
+                    broker.name(),
+                    Sample.median(
+                            runs,
+                            run ->
+                                    (run.usage().cpuSeconds() + run.usage().jitSeconds())
+                                            / harness.runSeconds()),
+                    Sample.median(runs, run -> run.usage().jitSeconds() / harness.runSeconds()),
+                    Sample.median(runs, Column.ACK_P50.figure()),
+                    Sample.median(runs, Column.ACK_P99.figure()));
+        }
+    }
+
+    private static void idle(Harness harness, String label, Cluster cluster) throws IOException {
+        if (harness.wants(label)) {
+            harness.progress(cluster.name() + ": idle");
+            double seconds = harness.runSeconds() * harness.runs();
+            Wait.pause(
+                    Duration.ofMillis(
+                            Math.round(
+                                    1_000
+                                            * Math.max(
+                                                    0,
+                                                    harness.warmupSeconds() * WARMUP_FACTOR
+                                                            - seconds))));
+            Usage before = Usage.before(cluster);
+            Wait.pause(Duration.ofMillis(Math.round(1_000 * seconds)));
+            Usage used = Usage.since(before, cluster);
+            harness.row(
+                    label,
+                    cluster.name(),
+                    (used.cpuSeconds() + used.jitSeconds()) / seconds,
+                    used.jitSeconds() / seconds,
+                    Double.NaN,
+                    Double.NaN);
+        }
+    }
+}
