@@ -1,15 +1,18 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.AttachedClient;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
@@ -51,6 +54,10 @@ public final class ClientConnection implements AttachedClient {
     private static final String NOT_FOR_SERVERS = "a packet that only servers send";
     private static final String NO_AUTHENTICATION = "AUTH without an authentication method";
 
+    // The reasons to pause reading.
+    private static final int BACKPRESSURE = 1;
+    private static final int BUFFERING = 2;
+
     private final Connection transport;
     private final EventLoop loop;
     private final Connections connections;
@@ -65,10 +72,12 @@ public final class ClientConnection implements AttachedClient {
     /** Created with the first publish. */
     private @Nullable PublishHandler publishes;
 
-    /** Packets received while the CONNACK is pending; else null. */
+    /** Packets received while the CONNACK or an authorization is pending; else null. */
     private @Nullable Deque<Packet> buffered;
 
     private DisconnectReason closeReason = DisconnectReason.TCP_CLOSED;
+    private int pauses;
+    private boolean accepted;
     private boolean closed;
     private boolean removed;
 
@@ -96,7 +105,12 @@ public final class ClientConnection implements AttachedClient {
         if (buffered != null) {
             buffered.add(packet);
         } else if (state != null) {
-            receive(packet, state);
+            Deque<AccessRequest> unanswered = state.access.unanswered(packet);
+            if (unanswered == null) {
+                receive(packet, state);
+            } else {
+                authorizeFirst(packet, state, unanswered);
+            }
         } else if (packet instanceof Connect connect) {
             connects.connect(connect, this);
         } else {
@@ -117,6 +131,25 @@ public final class ClientConnection implements AttachedClient {
         if (!closed) {
             transport.sendPuback(packetId);
         }
+    }
+
+    /** Holds the packet, and those behind it, until the authorization service has answered. */
+    private void authorizeFirst(
+            Packet packet, ConnectionState peer, Deque<AccessRequest> requests) {
+        Runnable proceed =
+                () -> {
+                    if (!closed) {
+                        Deque<Packet> later = stopBuffering();
+                        receive(packet, peer);
+                        receiveAll(later);
+                    }
+                };
+        bufferInput();
+        // A SUBSCRIBE drains the mailbox, so it must not run inside it.
+        peer.access.ask(
+                requests,
+                () -> !closed,
+                packet instanceof Subscribe ? () -> loop.schedule(loop.now(), proceed) : proceed);
     }
 
     private void receive(Packet packet, ConnectionState peer) {
@@ -212,12 +245,27 @@ public final class ClientConnection implements AttachedClient {
     void bufferInput() {
         if (buffered == null) {
             buffered = new ArrayDeque<>();
-            transport.setReading(false);
+            pause(BUFFERING);
+        }
+    }
+
+    private @Nullable Deque<Packet> stopBuffering() {
+        Deque<Packet> packets = buffered;
+        buffered = null;
+        resume(BUFFERING);
+        return packets;
+    }
+
+    private void receiveAll(@Nullable Deque<Packet> packets) {
+        while (packets != null && !packets.isEmpty()) {
+            receive(packets.remove());
         }
     }
 
     /** From now on the session sees this connection's end. */
-    void attach(ConnectionState opened) {
+    void attach(Connect connect, SessionEntry entry, Identity identity) {
+        ConnectionState opened =
+                new ConnectionState(connect, entry, identity, connections.access(identity));
         timer.cancel();
         state = opened;
         AccessToken token = opened.identity.token();
@@ -225,6 +273,10 @@ public final class ClientConnection implements AttachedClient {
             timer.startTokenExpiry(
                     token.expiresAt(),
                     () -> disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired"));
+        } else if (opened.identity.grant().expiresAt() > 0) {
+            timer.startTokenExpiry(
+                    opened.identity.grant().expiresAt(),
+                    () -> disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the login has expired"));
         }
     }
 
@@ -239,20 +291,14 @@ public final class ClientConnection implements AttachedClient {
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
     void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
-        Deque<Packet> packets = buffered;
-        buffered = null;
-        if (packets != null) {
-            timer.received();
-            transport.setReading(true);
-        }
+        Deque<Packet> packets = stopBuffering();
+        accepted = true;
         transport.send(connack);
         session.attach(transport, limits);
         if (keepAliveSeconds > 0 && !closed) {
             timer.startKeepAlive(keepAliveSeconds * 1_500L, this::keepAliveExpired);
         }
-        while (packets != null && !packets.isEmpty()) {
-            receive(packets.remove());
-        }
+        receiveAll(packets);
     }
 
     private void keepAliveExpired() {
@@ -304,8 +350,14 @@ public final class ClientConnection implements AttachedClient {
         loop.storage().afterCommit(reply);
     }
 
-    /** Back-pressure; the keep alive is suspended meanwhile. */
+    /** Back-pressure. */
     void pauseReading() {
+        pause(BACKPRESSURE);
+    }
+
+    /** The keep alive is suspended meanwhile. */
+    private void pause(int reason) {
+        pauses |= reason;
         timer.pause();
         transport.setReading(false);
     }
@@ -316,7 +368,12 @@ public final class ClientConnection implements AttachedClient {
     }
 
     void resumeReading() {
-        if (!closed && timer.resume()) {
+        resume(BACKPRESSURE);
+    }
+
+    private void resume(int reason) {
+        pauses &= ~reason;
+        if (pauses == 0 && !closed && timer.resume()) {
             transport.setReading(true);
         }
     }
@@ -364,6 +421,13 @@ public final class ClientConnection implements AttachedClient {
     }
 
     @Override
+    public void accessChanged() {
+        if (state != null) {
+            state.access.expire();
+        }
+    }
+
+    @Override
     public Traffic traffic() {
         return transport.traffic();
     }
@@ -381,7 +445,7 @@ public final class ClientConnection implements AttachedClient {
 
     /** Never before the CONNACK [MQTT-3.14.0-1]. */
     private void sendDisconnect(ReasonCode reasonCode, String reason) {
-        if (state != null && state.isV5() && buffered == null) {
+        if (state != null && state.isV5() && accepted) {
             send(new Disconnect(reasonCode, -1, Details.reason(reason), null));
         }
     }

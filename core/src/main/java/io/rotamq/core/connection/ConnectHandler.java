@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
@@ -9,6 +10,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
@@ -75,7 +77,10 @@ public final class ConnectHandler {
                 connect.username() == null
                         ? 0
                         : authenticator.credentialVersion(connect.username());
-        Authenticator.Result result = authenticator.authenticate(connect, info);
+        Authenticator.Result result = client.transport().login();
+        if (result == null) {
+            result = authenticator.authenticate(connect, info);
+        }
         if (result instanceof Authenticator.Result.Refused(var code, var reason)) {
             refuse(connect, client, code, reason);
             return;
@@ -86,10 +91,70 @@ public final class ConnectHandler {
             refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());
             return;
         }
+        Login login = new Login(identity, version);
+        Will will = connect.will();
+        Decision decision =
+                will == null
+                        ? Decision.ALLOWED
+                        : TopicPermissions.decide(
+                                authorizer, identity, will.topic(), will.qos(), will.retain());
+        if (will != null && decision.equals(Decision.ASK)) {
+            askAboutWill(connect, will, login, client);
+        } else {
+            locate(connect, login, decision, client, true);
+        }
+    }
+
+    /** Asks on the session's shard, since a connection cannot move later. */
+    private void askAboutWill(Connect connect, Will will, Login login, ClientConnection client) {
+        int shard = directory.shardOf(login.identity().clientId());
+        if (shard >= 0 && shard != loop.index()) {
+            move(connect, client, shard);
+            return;
+        }
+        client.bufferInput();
+        authorizer.ask(
+                login.identity(),
+                new AccessRequest.Publishing(will.topic(), will.qos(), will.retain()),
+                answer -> loop.execute(() -> willAnswered(connect, login, answer, client)));
+    }
+
+    private void willAnswered(
+            Connect connect, Login login, Authorizer.Answer answer, ClientConnection client) {
+        if (client.isClosed()) {
+            return;
+        }
+        String revocation = login.revocation(authenticator);
+        if (revocation != null) {
+            refuse(connect, client, login.identity(), ReasonCode.NOT_AUTHORIZED, revocation);
+        } else if (answer.failed() && answer.decision() instanceof Decision.Denied(var reason)) {
+            refuse(
+                    connect,
+                    client,
+                    login.identity(),
+                    ReasonCode.SERVER_UNAVAILABLE,
+                    "the will: " + reason);
+        } else {
+            locate(connect, login, answer.decision(), client, false);
+        }
+    }
+
+    private static void move(Connect connect, ClientConnection client, int shard) {
+        client.closed();
+        client.transport().moveTo(shard, connect);
+    }
+
+    /** Goes on where the client's session is, or is to be. */
+    private void locate(
+            Connect connect,
+            Login login,
+            Decision onWill,
+            ClientConnection client,
+            boolean mayMove) {
+        Identity identity = login.identity();
         String clientId = identity.clientId();
         Will will = connect.will();
-        String denial =
-                will == null ? null : TopicPermissions.denial(authorizer, identity, will.topic());
+        String denial = onWill instanceof Decision.Denied(var reason) ? reason : null;
         // A bridge sets this will unasked; an ACL that omits it must not lock the bridge out.
         if (will != null
                 && denial != null
@@ -97,13 +162,18 @@ public final class ConnectHandler {
             refuse(connect, client, identity, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
             return;
         }
-        Login login = new Login(identity, version);
         Connect admitted = withWill(connect, identity, denial == null ? will : null);
         int shard = directory.claim(clientId, loop.index());
         ClusterSessions cluster = sessions.cluster();
-        if (shard != loop.index()) {
-            client.closed();
-            client.transport().moveTo(shard, connect);
+        if (shard != loop.index() && mayMove) {
+            move(connect, client, shard);
+        } else if (shard != loop.index()) {
+            refuse(
+                    connect,
+                    client,
+                    identity,
+                    ReasonCode.SERVER_UNAVAILABLE,
+                    "the same client identifier is connecting: connect again");
         } else if (cluster == null || cluster.owns(clientId)) {
             open(admitted, login, client, false);
         } else {
@@ -212,7 +282,7 @@ public final class ConnectHandler {
                         aliases,
                         requested.requestProblemInformation());
         sessions.connected(opened.entry(), expiry, connect.will());
-        client.attach(new ConnectionState(connect, opened.entry(), login.identity()));
+        client.attach(connect, opened.entry(), login.identity());
         Connack connack = policy.connack(connect, opened);
         if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {
             acceptAfterCommit(connect, connack, client);

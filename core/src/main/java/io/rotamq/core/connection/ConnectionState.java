@@ -15,6 +15,7 @@ final class ConnectionState {
     final ProtocolVersion version;
     final SessionEntry entry;
     final Identity identity;
+    final ClientAccess access;
     final Publisher publisher;
 
     /** The Session Expiry Interval of the CONNECT, in seconds. */
@@ -25,7 +26,8 @@ final class ConnectionState {
     /** Null while presence events are off. */
     @Nullable PresentConnection presence;
 
-    ConnectionState(Connect connect, SessionEntry entry, Identity identity) {
+    ConnectionState(Connect connect, SessionEntry entry, Identity identity, ClientAccess access) {
+        this.access = access;
         this.version = connect.version();
         this.entry = entry;
         this.identity = identity;

@@ -5,6 +5,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.mqtt.ReasonCode;
@@ -51,7 +52,11 @@ public final class Connections {
     }
 
     PublishHandler publishHandler(ClientConnection client, ConnectionState state) {
-        return new PublishHandler(client, state, loop, pipeline, throttled, authorizer);
+        return new PublishHandler(client, state, loop, pipeline, throttled);
+    }
+
+    ClientAccess access(Identity client) {
+        return new ClientAccess(loop, authorizer, client);
     }
 
     void remove(ClientConnection client) {

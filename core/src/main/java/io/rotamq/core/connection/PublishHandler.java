@@ -2,7 +2,6 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -14,7 +13,6 @@ import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.ThrottledPublishers;
-import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Backpressure;
@@ -43,7 +41,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private final EventLoop loop;
     private final PublishPipeline pipeline;
     private final ThrottledPublishers throttled;
-    private final Authorizer authorizer;
+
     private final AckQueue acks = new AckQueue(this::send);
     private final Runnable onSettled = this::settled;
 
@@ -61,14 +59,12 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             ConnectionState peer,
             EventLoop loop,
             PublishPipeline pipeline,
-            ThrottledPublishers throttled,
-            Authorizer authorizer) {
+            ThrottledPublishers throttled) {
         this.client = client;
         this.peer = peer;
         this.loop = loop;
         this.pipeline = pipeline;
         this.throttled = throttled;
-        this.authorizer = authorizer;
     }
 
     void receive(Publish publish) {
@@ -150,7 +146,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** Checks permission and characters; false if the publish was rejected. */
     private boolean admit(Publish publish) {
-        String denial = TopicPermissions.denial(authorizer, peer.identity, publish.topic());
+        String denial = peer.access.denial(publish);
         if (denial != null) {
             report(publish, DropReason.NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, denial);
             reject(publish, ReasonCode.NOT_AUTHORIZED, denial);

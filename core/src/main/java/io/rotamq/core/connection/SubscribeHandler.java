@@ -363,7 +363,11 @@ public final class SubscribeHandler {
         if (session.isDurable() && !loop.storage().canStore()) {
             return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
         }
-        Decision decision = authorizer.subscribeOrJoin(peer.identity, filter);
+        Decision decision =
+                peer.access.resolve(
+                        authorizer.subscribeOrJoin(peer.identity, filter, request.qos()),
+                        filter,
+                        request.qos());
         if (decision instanceof Decision.Denied(var reason)) {
             return new Refused(ReasonCode.NOT_AUTHORIZED, reason);
         }

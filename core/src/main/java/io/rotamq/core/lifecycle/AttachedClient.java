@@ -31,4 +31,7 @@ public interface AttachedClient {
     default Traffic traffic() {
         return Traffic.NONE;
     }
+
+    /** The users, rules or limits have been reloaded. */
+    default void accessChanged() {}
 }

@@ -46,11 +46,21 @@ public final class SessionAuthorization {
                         .revocation(authenticator);
         if (reason != null) {
             entry.client.disconnect(ReasonCode.NOT_AUTHORIZED, reason);
+        } else {
+            entry.client.accessChanged();
         }
     }
 
     /** Removes the subscriptions and deliveries that the session's user may not have. */
     void checkSession(SessionEntry entry) {
+        checkSession(entry, true);
+    }
+
+    /**
+     * The same. What an authorization service once allowed stays with {@code sameUser}, and is not
+     * passed on to another.
+     */
+    void checkSession(SessionEntry entry, boolean sameUser) {
         Session session = entry.session();
         Identity client = session.identity();
         boolean identified =
@@ -66,7 +76,12 @@ public final class SessionAuthorization {
             String reason =
                     deleted && withholdsMessages(subscription.member())
                             ? "the user no longer has access"
-                            : denial(client, subscription.filter());
+                            : denial(
+                                    authorizer.subscribeOrJoin(
+                                            client,
+                                            subscription.filter(),
+                                            subscription.grant().qos()),
+                                    sameUser);
             if (reason != null) {
                 revoked.add(subscription.filter());
                 meter.event(REVOKED, client, reason + ": " + subscription.filter());
@@ -74,8 +89,13 @@ public final class SessionAuthorization {
         }
         session.subscriptionEditor()
                 .revoke(
-                        filter -> revoked.contains(filter) || denial(client, filter) != null,
-                        topic -> !mayReceive(session, client, topic));
+                        filter ->
+                                revoked.contains(filter)
+                                        || denial(
+                                                        authorizer.subscribeOrJoin(client, filter),
+                                                        sameUser)
+                                                != null,
+                        topic -> !mayReceive(session, client, topic, sameUser));
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
     }
@@ -87,7 +107,8 @@ public final class SessionAuthorization {
         }
         Identity client = Identity.offline(clientId, will.username());
         if (isDeleted(client)
-                || authorizer.publish(client, will.topic()) instanceof Decision.Denied) {
+                || denial(authorizer.publish(client, will.topic(), will.qos(), will.retain()), true)
+                        != null) {
             meter.drop(DropReason.NOT_AUTHORIZED, 1, client, "will for " + will.topic());
             return false;
         }
@@ -106,15 +127,17 @@ public final class SessionAuthorization {
         return member != null && member.queuesWhileOffline() && member.group().roster().size() > 1;
     }
 
-    private @Nullable String denial(Identity client, SubscriptionFilter filter) {
-        return authorizer.subscribeOrJoin(client, filter) instanceof Decision.Denied(var reason)
-                ? reason
-                : null;
+    private static @Nullable String denial(Decision decision, boolean sameUser) {
+        if (decision.equals(Decision.ASK)) {
+            return sameUser ? null : "it was allowed for another user";
+        }
+        return decision instanceof Decision.Denied(var reason) ? reason : null;
     }
 
     /** A message can outlive its subscription, and then its own topic decides. */
-    private boolean mayReceive(Session session, Identity client, TopicName topic) {
-        if (authorizer.receive(client, topic) instanceof Decision.Allowed) {
+    private boolean mayReceive(
+            Session session, Identity client, TopicName topic, boolean sameUser) {
+        if (denial(authorizer.receive(client, topic), sameUser) == null) {
             return true;
         }
         return !authorizer.filtersDeliveries()

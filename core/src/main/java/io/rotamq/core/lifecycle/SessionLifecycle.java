@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
@@ -135,6 +136,8 @@ public final class SessionLifecycle {
         if (previous != null && !present) {
             entry.session().transfer().inheritDeduplication(previous.session());
         }
+        boolean sameUser =
+                Objects.equals(entry.session().identity().username(), login.identity().username());
         entry.client = client;
         entry.connectedAt = loop.clock().wallMillis();
         entry.credentialVersion = login.credentialVersion();
@@ -143,7 +146,7 @@ public final class SessionLifecycle {
         entry.takePendingWill();
         if (present) {
             loop.meter().count(Counter.SESSIONS_RESUMED);
-            authorization.checkSession(entry);
+            authorization.checkSession(entry, sameUser);
         }
         return new Opened(entry, present);
     }

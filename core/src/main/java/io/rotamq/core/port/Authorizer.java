@@ -1,9 +1,11 @@
 package io.rotamq.core.port;
 
+import io.rotamq.core.client.AccessRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Decides what a client may publish and subscribe to. Called on its loop: must not block. */
 public interface Authorizer {
@@ -28,6 +30,11 @@ public interface Authorizer {
 
     Decision publish(Identity client, TopicName topic);
 
+    /** The same, for rules that depend on the QoS or the retain flag. */
+    default Decision publish(Identity client, TopicName topic, int qos, boolean retain) {
+        return publish(client, topic);
+    }
+
     /** The filter is the real one, without a share prefix. */
     Decision subscribe(Identity client, TopicFilter filter);
 
@@ -46,6 +53,29 @@ public interface Authorizer {
                 ? subscribe(client, filter.filter())
                 : join(client, shareName, filter.filter());
     }
+
+    /** The same, for rules that depend on the QoS. */
+    default Decision subscribeOrJoin(Identity client, SubscriptionFilter filter, int qos) {
+        return subscribeOrJoin(client, filter);
+    }
+
+    /** Whether a decision can be {@link Decision#ASK}. */
+    default boolean asksService() {
+        return false;
+    }
+
+    /** Obtains a decision that was {@link Decision#ASK}. Answers once, on any thread. */
+    default void ask(Identity client, AccessRequest request, Consumer<Answer> then) {
+        then.accept(new Answer(Decision.ASK, 0, true));
+    }
+
+    /**
+     * A service's decision. Internal.
+     *
+     * @param validMillis how long it may be reused
+     * @param failed the service gave none, and this denial stands in for it
+     */
+    record Answer(Decision decision, long validMillis, boolean failed) {}
 
     /**
      * Whether user name and client identifier alone decide. Only then are wills and recovered
@@ -76,6 +106,11 @@ public interface Authorizer {
     /** Allowed, or denied with a reason for humans. */
     sealed interface Decision {
         Decision ALLOWED = new Allowed();
+
+        /**
+         * Only {@link Authorizer#ask} can tell. It is a denial, so that other callers fail closed.
+         */
+        Decision ASK = new Denied("the authorization service decides on each request");
 
         record Allowed() implements Decision {}
 

@@ -8,6 +8,7 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outbound half of one network connection. Every call is made on the loop of the shard that
@@ -106,5 +107,10 @@ public interface Connection {
     /** The messages so far. */
     default Traffic traffic() {
         return Traffic.NONE;
+    }
+
+    /** The result of a login that ran off the loop; null if the authenticator is to be asked. */
+    default Authenticator.@Nullable Result login() {
+        return null;
     }
 }

@@ -16,12 +16,24 @@ public final class TopicPermissions {
 
     /** Why the client may not publish to the topic, directly or by a will; null if it may. */
     public static @Nullable String denial(Authorizer authorizer, Identity client, TopicName topic) {
-        if (isReserved(topic) && !isBridgeState(client, topic)) {
+        if (isForbidden(client, topic)) {
             return RESERVED_TOPIC;
         }
         return authorizer.publish(client, topic) instanceof Authorizer.Decision.Denied(var reason)
                 ? reason
                 : null;
+    }
+
+    /** Decides on a publish or will with this QoS and retain flag. */
+    public static Authorizer.Decision decide(
+            Authorizer authorizer, Identity client, TopicName topic, int qos, boolean retain) {
+        return isForbidden(client, topic)
+                ? new Authorizer.Decision.Denied(RESERVED_TOPIC)
+                : authorizer.publish(client, topic, qos, retain);
+    }
+
+    private static boolean isForbidden(Identity client, TopicName topic) {
+        return isReserved(topic) && !isBridgeState(client, topic);
     }
 
     /** Whether it is the topic on which this client, as a Mosquitto bridge, reports its state. */

@@ -1,7 +1,12 @@
 package io.rotamq.server.net;
 
+import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the checks of a CONNECT that are too slow for an event loop, such as hashing its password.
@@ -20,4 +25,18 @@ public interface ConnectPrecheck {
      * @return false if no check is needed; {@code then} is not run
      */
     boolean begin(Connect connect, BooleanSupplier wanted, Runnable then);
+
+    /**
+     * The same, for a check that may decide on the login.
+     *
+     * @param info to be called before this returns
+     * @param then gets the decision, or null to leave it to the authenticator
+     */
+    default boolean begin(
+            Connect connect,
+            Supplier<ConnectionInfo> info,
+            BooleanSupplier wanted,
+            Consumer<Authenticator.@Nullable Result> then) {
+        return begin(connect, wanted, () -> then.accept(null));
+    }
 }

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.core.Client;
 import io.rotamq.core.Shard;
+import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connack;
@@ -214,8 +215,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
                 loop.precheck()
                         .begin(
                                 connect,
+                                connection::info,
                                 channel::isActive,
-                                () -> loop.executor().execute(this::endPrecheck));
+                                login -> loop.executor().execute(() -> endPrecheck(login)));
         if (begun) {
             prechecking = true;
             pause(PRECHECKING);
@@ -224,7 +226,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     }
 
     /** Passes the buffered CONNECT to the core. */
-    private void endPrecheck() {
+    private void endPrecheck(Authenticator.@Nullable Result login) {
+        connection.loggedIn(login);
         prechecking = false;
         pauses &= ~PRECHECKING;
         if (!closing) {

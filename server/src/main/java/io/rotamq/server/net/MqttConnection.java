@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.client.Traffic;
+import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
@@ -43,6 +44,7 @@ final class MqttConnection implements Connection {
     /** Kept, because parsing a certificate is slow. */
     private @Nullable ConnectionInfo certified;
 
+    private Authenticator.@Nullable Result login;
     private long closesAt;
     private long messagesReceived;
     private long bytesReceived;
@@ -335,6 +337,15 @@ final class MqttConnection implements Connection {
         return tls == null
                 ? new ConnectionInfo(listener, remote, null)
                 : info(remote, tls.engine().getSession());
+    }
+
+    void loggedIn(Authenticator.@Nullable Result result) {
+        login = result;
+    }
+
+    @Override
+    public Authenticator.@Nullable Result login() {
+        return login;
     }
 
     void countReceived(Publish publish) {

@@ -36,7 +36,8 @@ final class JwtAuthenticator implements Authenticator, ConnectPrecheck {
         if (token == null) {
             return passwordChecks != null && passwordChecks.begin(connect, wanted, then);
         }
-        threads.submit(() -> login.verifier().verify(token), wanted, then);
+        Runnable again = () -> threads.submit(() -> login.verify(token), wanted, then);
+        threads.submit(() -> login.prepare(token, again, then), wanted, () -> {});
         return true;
     }
 
@@ -44,7 +45,7 @@ final class JwtAuthenticator implements Authenticator, ConnectPrecheck {
     public Result authenticate(Connect connect, ConnectionInfo info) {
         String token = JwtLogin.token(connect);
         if (token != null) {
-            return login.verifier().verify(token);
+            return login.verify(token);
         }
         return needsToken(connect.username()) ? NO_TOKEN : passwords.authenticate(connect, info);
     }

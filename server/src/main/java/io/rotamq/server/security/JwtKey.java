@@ -75,7 +75,10 @@ record JwtKey(JWK jwk, JWSVerifier verifier, long version) {
         long version =
                 ByteBuffer.wrap(jwk.computeThumbprint().decode()).getLong()
                         ^ Objects.hash(
-                                settings.issuer(), settings.audience(), settings.usernameClaim());
+                                settings.issuer(),
+                                settings.audience(),
+                                settings.usernameClaim(),
+                                settings.aclClaim());
         return new JwtKey(jwk, verifier, version);
     }
 

@@ -37,14 +37,14 @@ record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
     static final JwtKeySet EMPTY = new JwtKeySet(List.of(), List.of());
 
     /**
-     * Parses the text of {@code security.jwt.jwks-file}.
+     * Parses a key set; messages name its {@code source}.
      *
      * @throws IOException when it is not a key set
      */
-    static JwtKeySet parse(String json, JwtSettings settings) throws IOException {
+    static JwtKeySet parse(String json, String source, JwtSettings settings) throws IOException {
         List<JwtKey> keys = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
-        List<?> entries = entries(json, settings);
+        List<?> entries = entries(json, source);
         for (int i = 0; i < entries.size(); i++) {
             Object entry = entries.get(i);
             try {
@@ -52,8 +52,7 @@ record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
             } catch (ParseException | JOSEException | RuntimeException e) { // Nimbus throws all
                 String message =
                         "%s: skipped key %d%s: %s"
-                                .formatted(
-                                        settings.jwksFile(), i + 1, keyId(entry), e.getMessage());
+                                .formatted(source, i + 1, keyId(entry), e.getMessage());
                 skipped.add(message.replaceAll("\\p{Cc}", "?"));
             }
         }
@@ -65,8 +64,8 @@ record JwtKeySet(List<JwtKey> keys, List<String> skipped) {
         return keys.isEmpty() && !skipped.isEmpty();
     }
 
-    private static List<?> entries(String json, JwtSettings settings) throws IOException {
-        String problem = settings.jwksFile() + ": not a JSON Web Key Set: ";
+    private static List<?> entries(String json, String source) throws IOException {
+        String problem = source + ": not a JSON Web Key Set: ";
         try {
             if (JSON.readValue(json, Object.class) instanceof Map<?, ?> set
                     && set.get("keys") instanceof List<?> entries) {

@@ -1,7 +1,10 @@
 package io.rotamq.server.security;
 
+import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.config.settings.JwtSettings;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the token in a CONNECT, and keeps a verifier in step with the JWKS file. Thread-safe. */
+/** Finds the token in a CONNECT, and keeps a verifier in step with the key sets. Thread-safe. */
 final class JwtLogin {
     private static final Logger LOG = LoggerFactory.getLogger(JwtLogin.class);
     private static final int MAX_MEBIBYTES = 1;
@@ -28,31 +31,86 @@ final class JwtLogin {
             Pattern.compile("\\s*+(?i:Bearer )?(e[wy][\\w=-]{16,}+\\.[\\w=-]++\\.[\\w=-]*+)\\s*+");
 
     private final JwtSettings settings;
+    private final List<JwtKey> secret;
+    private final @Nullable RemoteKeySet remote;
     private volatile JwtVerifier verifier;
 
     // Guarded by this.
     private String fileText;
     private JwtKeySet keySet;
+    private List<JwtKey> remoteKeys;
+    private boolean remoteChanged;
     private @Nullable String lastError;
 
-    private JwtLogin(JwtSettings settings) throws IOException {
+    private JwtLogin(JwtSettings settings, @Nullable RemoteKeySet remote) throws IOException {
+        this.remote = remote;
+        this.remoteKeys = keysOf(remote);
         this.settings = settings;
         this.fileText = readKeySet(settings);
         this.keySet =
-                settings.jwksFile() == null ? JwtKeySet.EMPTY : JwtKeySet.parse(fileText, settings);
+                settings.jwksFile() == null
+                        ? JwtKeySet.EMPTY
+                        : JwtKeySet.parse(fileText, String.valueOf(settings.jwksFile()), settings);
         if (keySet.hasOnlyUnusableKeys()) {
             throw new IOException(String.join("; ", keySet.skipped()) + "; " + NO_USABLE_KEY);
         }
-        this.verifier = newVerifier(settings, keySet);
+        this.secret = settings.secret().isEmpty() ? List.of() : List.of(JwtKey.ofSecret(settings));
+        this.verifier = newVerifier();
     }
 
     /**
-     * Loads the keys; null if none are configured.
+     * Loads the keys, but fetches none; null if none are configured.
      *
      * @throws IOException when they cannot be used; the message is for operators
      */
-    static @Nullable JwtLogin open(JwtSettings settings) throws IOException {
-        return settings.enabled() ? new JwtLogin(settings) : null;
+    static @Nullable JwtLogin open(SecuritySettings security, @Nullable JwtLogin previous)
+            throws IOException {
+        JwtSettings settings = security.jwt();
+        RemoteKeySet remote =
+                settings.jwksUrl().isEmpty()
+                        ? null
+                        : new RemoteKeySet(security, previous == null ? null : previous.remote);
+        return settings.enabled() ? new JwtLogin(settings, remote) : null;
+    }
+
+    private static List<JwtKey> keysOf(@Nullable RemoteKeySet remote) {
+        return Objects.requireNonNullElse(remote == null ? null : remote.keys(), List.of());
+    }
+
+    /** The verdict on a token, which is quick once {@link #prepare} has finished. */
+    Result verify(String token) {
+        Result result = verifier.verify(token);
+        return result.equals(JwtVerifier.UNKNOWN_KEY) && remote != null && remote.keys() == null
+                ? new Result.Refused(
+                        ReasonCode.SERVER_UNAVAILABLE, "the JWT keys have not been fetched yet")
+                : result;
+    }
+
+    /**
+     * Checks a token's signature. If no key verifies it, the provider may have a new one: the keys
+     * are fetched, and then {@code again} runs instead of {@code then}.
+     */
+    void prepare(String token, Runnable again, Runnable then) {
+        if (verifier.verify(token).equals(JwtVerifier.UNKNOWN_KEY) && remote != null) {
+            var _ =
+                    remote.request()
+                            .whenComplete(
+                                    (_, _) -> {
+                                        adoptRemoteKeys();
+                                        again.run();
+                                    });
+        } else {
+            then.run();
+        }
+    }
+
+    private synchronized void adoptRemoteKeys() {
+        List<JwtKey> latest = keysOf(remote);
+        if (!latest.equals(remoteKeys)) {
+            remoteKeys = latest;
+            verifier = newVerifier();
+            remoteChanged = true;
+        }
     }
 
     /** The password, if it has the form of a token. */
@@ -83,11 +141,21 @@ final class JwtLogin {
      * missing file, or text that is no key set, changes nothing: it may be half written.
      */
     synchronized boolean poll() {
+        if (remote != null) {
+            remote.refreshIfDue();
+            adoptRemoteKeys();
+        }
+        boolean changed = pollFile() || remoteChanged;
+        remoteChanged = false;
+        return changed;
+    }
+
+    private boolean pollFile() {
         try {
             String text = readKeySet(settings);
             boolean changed = !text.equals(fileText);
             if (changed) {
-                replaceKeys(JwtKeySet.parse(text, settings));
+                replaceKeys(JwtKeySet.parse(text, String.valueOf(settings.jwksFile()), settings));
                 fileText = text;
             }
             lastError = null;
@@ -101,9 +169,9 @@ final class JwtLogin {
         }
     }
 
-    private void replaceKeys(JwtKeySet next) throws IOException {
-        verifier = newVerifier(settings, next);
+    private void replaceKeys(JwtKeySet next) {
         keySet = next;
+        verifier = newVerifier();
         logSkippedKeys();
         if (next.hasOnlyUnusableKeys()) {
             LOG.error("Removed all JWT keys of {}: {}", settings.jwksFile(), NO_USABLE_KEY);
@@ -117,13 +185,10 @@ final class JwtLogin {
         return file == null ? "" : TextFile.read(file, MAX_MEBIBYTES);
     }
 
-    private static JwtVerifier newVerifier(JwtSettings settings, JwtKeySet keySet)
-            throws IOException {
-        List<JwtKey> keys = new ArrayList<>();
-        if (!settings.secret().isEmpty()) {
-            keys.add(JwtKey.ofSecret(settings));
-        }
+    private JwtVerifier newVerifier() {
+        List<JwtKey> keys = new ArrayList<>(secret);
         keys.addAll(keySet.keys());
+        keys.addAll(remoteKeys);
         return new JwtVerifier(settings, keys);
     }
 }

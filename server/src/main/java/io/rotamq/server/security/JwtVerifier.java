@@ -2,10 +2,13 @@ package io.rotamq.server.security;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.rotamq.core.client.LoginGrant;
+import io.rotamq.core.client.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.config.settings.JwtSettings;
+import io.rotamq.server.security.external.LoginRules;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -21,6 +24,9 @@ import java.util.SequencedMap;
  * that a login thread has just computed. Thread-safe.
  */
 final class JwtVerifier {
+    static final Result UNKNOWN_KEY =
+            Verdict.refused("no configured key verifies the token's signature");
+
     private static final int MAX_TOKEN_LENGTH = 16 * 1024;
     private static final int MAX_USERNAME_LENGTH = 1024;
     private static final int MAX_CACHED = 4096;
@@ -97,13 +103,15 @@ final class JwtVerifier {
                     return checkClaims(jwt.getJWTClaimsSet(), key);
                 }
             }
-            return Verdict.invalid("no configured key verifies the token's signature");
+            return new Verdict(UNKNOWN_KEY, Long.MIN_VALUE, Long.MAX_VALUE);
+        } catch (LoginRules.Malformed e) {
+            return Verdict.invalid("the token's " + e.getMessage());
         } catch (ParseException | RuntimeException e) { // Nimbus throws both on malformed input
             return Verdict.invalid("the token is not a well-formed signed JWT");
         }
     }
 
-    private Verdict checkClaims(JWTClaimsSet claims, JwtKey key) {
+    private Verdict checkClaims(JWTClaimsSet claims, JwtKey key) throws LoginRules.Malformed {
         if (!settings.issuer().isEmpty() && !settings.issuer().equals(claims.getIssuer())) {
             return Verdict.invalid("the token's iss is not security.jwt.issuer");
         }
@@ -134,8 +142,15 @@ final class JwtVerifier {
                                 .toInstant()
                                 .minus(settings.clockSkew())
                                 .toEpochMilli();
+        String rules =
+                settings.aclClaim().isEmpty()
+                        ? null
+                        : LoginRules.ofClaim(claims.getClaim(settings.aclClaim()));
+        LoginGrant grant = rules == null ? null : new LoginGrant(LoginMethod.TOKEN, null, rules, 0);
         return new Verdict(
-                new Result.Accepted(new AccessToken(user, until, key.version())), from, until);
+                new Result.Accepted(new AccessToken(user, until, key.version()), grant),
+                from,
+                until);
     }
 
     static boolean isUsername(String name) {

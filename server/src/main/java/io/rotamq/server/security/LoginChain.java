@@ -9,41 +9,113 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.config.settings.HttpSettings;
 import io.rotamq.server.config.settings.IdentitySettings;
 import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.security.external.LoginHook;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who a client is: the name in its certificate, or else the user of its token or password.
- * It also holds the restrictions that apply however a client logged in. Thread-safe.
+ * A login service is asked about every client that has no token and is not in the users file. It
+ * also holds the restrictions that apply however a client logged in. Thread-safe.
  */
-final class LoginChain implements Authenticator {
+final class LoginChain implements Authenticator, ConnectPrecheck {
     private static final Result.Refused UNPROVEN =
             new Result.Refused(
                     ReasonCode.BAD_USER_NAME_OR_PASSWORD, "nothing proves the user name");
     private static final Result.Refused NO_USER =
             new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required");
 
+    private static final Result NOT_ASKED =
+            new Result.Refused(
+                    ReasonCode.SERVER_UNAVAILABLE, "the users have just changed: connect again");
+
     private final SecuritySettings settings;
     private final IdentitySettings identity;
     private final Authenticator credentials;
+    private final ConnectPrecheck credentialChecks;
+    private final @Nullable Users users;
+    private final @Nullable LoginHook hook;
     private final @Nullable RevocationLists revocations;
     private final ClientIdPattern clientIds;
 
-    /** {@code credentials} checks tokens and passwords. */
     LoginChain(
             SecuritySettings settings,
-            Authenticator credentials,
-            @Nullable RevocationLists revocations) {
+            @Nullable Users users,
+            @Nullable JwtLogin jwt,
+            @Nullable RevocationLists revocations)
+            throws IOException {
+        Authenticator passwords =
+                new PasswordAuthenticator(
+                        users, settings.acceptsAnonymous(), settings.certificateLogin());
+        ConnectPrecheck checks = users == null ? null : new PasswordChecks(users);
+        if (jwt == null) {
+            this.credentials = passwords;
+            this.credentialChecks = checks == null ? ConnectPrecheck.NONE : checks;
+        } else {
+            JwtAuthenticator tokens = new JwtAuthenticator(jwt, passwords, checks);
+            this.credentials = tokens;
+            this.credentialChecks = tokens;
+        }
+        HttpSettings http = settings.http();
+        this.hook =
+                http.login() == null
+                        ? null
+                        : new LoginHook(http.login(), http, settings.acceptsAnonymous());
+        this.users = users;
         this.settings = settings;
         this.identity = settings.identity();
-        this.credentials = credentials;
+
         this.revocations = revocations;
         this.clientIds = ClientIdPattern.of(identity.clientId());
     }
 
     @Override
+    public boolean begin(Connect connect, BooleanSupplier wanted, Runnable then) {
+        return credentialChecks.begin(connect, wanted, then);
+    }
+
+    @Override
+    public boolean begin(
+            Connect connect,
+            Supplier<ConnectionInfo> connection,
+            BooleanSupplier wanted,
+            Consumer<@Nullable Result> then) {
+        if (hook != null || identity.usesCertificates()) {
+            ConnectionInfo info = connection.get();
+            if (hook != null && needsHook(connect, info)) {
+                hook.login(connect, info, certificateName(info), wanted, then);
+                return true;
+            }
+            if (isNamedByCertificate(info)) {
+                return false;
+            }
+        }
+        return begin(connect, wanted, () -> then.accept(null));
+    }
+
+    private boolean needsHook(Connect connect, ConnectionInfo info) {
+        if (isNamedByCertificate(info)) {
+            return certificateName(info) != null;
+        }
+        boolean hasToken = settings.jwt().enabled() && JwtLogin.token(connect) != null;
+        return !hasToken
+                && (users == null
+                        || connect.username() == null
+                        || users.find(connect.username()) == null);
+    }
+
+    @Override
     public Result authenticate(Connect connect, ConnectionInfo info) {
+        if (hook != null && needsHook(connect, info)) {
+            return NOT_ASKED;
+        }
         if (isNamedByCertificate(info)) {
             String name = certificateName(info);
             return name == null
@@ -58,7 +130,7 @@ final class LoginChain implements Authenticator {
         return unproven && settings.verifiesUsers() ? UNPROVEN : result;
     }
 
-    boolean isNamedByCertificate(ConnectionInfo info) {
+    private boolean isNamedByCertificate(ConnectionInfo info) {
         return identity.usesCertificates() && info.certificate() != null;
     }
 
@@ -82,11 +154,14 @@ final class LoginChain implements Authenticator {
     public Result reauthenticate(Identity client) {
         if (!client.hasConnection()) {
             // A stored session does not record how its user logged in.
-            return identity.usesCertificates()
+            return identity.usesCertificates() || hook != null
                     ? Result.ACCEPTED
                     : credentials.reauthenticate(client);
         }
         LoginMethod method = client.grant().method();
+        if (method == LoginMethod.HTTP) {
+            return hook == null ? UNPROVEN : Result.ACCEPTED;
+        }
         if (method == LoginMethod.CERTIFICATE) {
             String name = certificateName(client.connection());
             return name != null && name.equals(client.username()) ? Result.ACCEPTED : UNPROVEN;

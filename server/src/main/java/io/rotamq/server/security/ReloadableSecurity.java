@@ -1,19 +1,25 @@
 package io.rotamq.server.security;
 
+import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.server.net.ConnectPrecheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The users, JWT keys and ACL of a running broker, which a reload replaces together. Thread-safe.
  */
-public final class ReloadableSecurity implements Authenticator, Authorizer, AutoCloseable {
+public final class ReloadableSecurity
+        implements Authenticator, Authorizer, ConnectPrecheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadableSecurity.class);
     private static final long POLL_MILLIS = 500;
 
@@ -37,11 +44,14 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
             @Nullable JwtLogin jwt,
             @Nullable RevocationLists revocations,
             Security security) {
-        static Snapshot load(SecuritySettings settings, @Nullable Users previous)
+        static Snapshot load(SecuritySettings settings, @Nullable Snapshot previous)
                 throws IOException {
             Path file = settings.usersFile();
-            Users users = file == null ? null : Users.open(file, previous);
-            JwtLogin jwt = JwtLogin.open(settings.jwt());
+            Users users =
+                    file == null
+                            ? null
+                            : Users.open(file, previous == null ? null : previous.users());
+            JwtLogin jwt = JwtLogin.open(settings, previous == null ? null : previous.jwt());
             if (jwt != null) {
                 jwt.logSkippedKeys();
             }
@@ -67,11 +77,7 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
 
     /** A view that always answers from the current users and rules. */
     public Security security() {
-        return new Security(
-                this,
-                this,
-                (connect, wanted, then) ->
-                        current.security().precheck().begin(connect, wanted, then));
+        return new Security(this, this, this);
     }
 
     /** Starts polling the files. The listener runs whenever access may have been revoked. */
@@ -89,7 +95,7 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
      * @throws IOException when the users file cannot be used; the message is for operators
      */
     public Runnable prepareReload(SecuritySettings settings) throws IOException {
-        Snapshot next = Snapshot.load(settings, current.users());
+        Snapshot next = Snapshot.load(settings, current);
         return () -> {
             current = next;
             onChange.run();
@@ -122,6 +128,20 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     @Override
     public void close() {
         watcher.close();
+    }
+
+    @Override
+    public boolean begin(Connect connect, BooleanSupplier wanted, Runnable then) {
+        return current.security().precheck().begin(connect, wanted, then);
+    }
+
+    @Override
+    public boolean begin(
+            Connect connect,
+            Supplier<ConnectionInfo> info,
+            BooleanSupplier wanted,
+            Consumer<@Nullable Result> then) {
+        return current.security().precheck().begin(connect, info, wanted, then);
     }
 
     @Override
@@ -167,6 +187,28 @@ public final class ReloadableSecurity implements Authenticator, Authorizer, Auto
     @Override
     public Decision join(Identity client, String shareName, TopicFilter filter) {
         return current.security().authorizer().join(client, shareName, filter);
+    }
+
+    @Override
+    public Decision publish(Identity client, TopicName topic, int qos, boolean retain) {
+        return current.security().authorizer().publish(client, topic, qos, retain);
+    }
+
+    @Override
+    public Decision subscribeOrJoin(Identity client, SubscriptionFilter filter, int qos) {
+        return filtersDeliveries && !filter.isShared()
+                ? Decision.ALLOWED
+                : current.security().authorizer().subscribeOrJoin(client, filter, qos);
+    }
+
+    @Override
+    public boolean asksService() {
+        return current.security().authorizer().asksService();
+    }
+
+    @Override
+    public void ask(Identity client, AccessRequest request, Consumer<Answer> then) {
+        current.security().authorizer().ask(client, request, then);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.security.external.AuthorizerChain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,7 @@ public record Security(
         return of(
                 settings,
                 file == null ? null : Users.open(file),
-                JwtLogin.open(settings.jwt()),
+                JwtLogin.open(settings, null),
                 revocations(settings));
     }
 
@@ -41,8 +42,8 @@ public record Security(
         if (file != null) {
             Users.open(file);
         }
-        revocations(settings);
-        JwtLogin jwt = JwtLogin.open(settings.jwt());
+        JwtLogin jwt = JwtLogin.open(settings, null);
+        of(settings, null, jwt, revocations(settings));
         return jwt == null ? List.of() : jwt.skippedKeys();
     }
 
@@ -55,19 +56,10 @@ public record Security(
             SecuritySettings settings,
             @Nullable Users users,
             @Nullable JwtLogin jwt,
-            @Nullable RevocationLists revocations) {
-        Authenticator passwords =
-                new PasswordAuthenticator(
-                        users, settings.acceptsAnonymous(), settings.certificateLogin());
-        Authorizer rules = AccessRules.of(settings.acl());
-        ConnectPrecheck checks = users == null ? null : new PasswordChecks(users);
-        if (jwt == null) {
-            return new Security(
-                    new LoginChain(settings, passwords, revocations),
-                    rules,
-                    checks == null ? ConnectPrecheck.NONE : checks);
-        }
-        JwtAuthenticator tokens = new JwtAuthenticator(jwt, passwords, checks);
-        return new Security(new LoginChain(settings, tokens, revocations), rules, tokens);
+            @Nullable RevocationLists revocations)
+            throws IOException {
+        LoginChain logins = new LoginChain(settings, users, jwt, revocations);
+        return new Security(
+                logins, AuthorizerChain.of(settings, AccessRules.of(settings.acl())), logins);
     }
 }

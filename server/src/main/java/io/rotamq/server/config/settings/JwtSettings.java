@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param audience the required {@code aud}; empty if tokens must have none
  * @param usernameClaim the claim that names the user
  * @param clockSkew the tolerance for {@code nbf} and {@code exp}
+ * @param jwksUrl where a key set is fetched; empty for none
+ * @param aclClaim the claim with access rules; empty for none
  */
 public record JwtSettings(
         String secret,
@@ -26,9 +28,13 @@ public record JwtSettings(
         String issuer,
         String audience,
         String usernameClaim,
-        Duration clockSkew) {
+        Duration clockSkew,
+        String jwksUrl,
+        Duration jwksRefresh,
+        String aclClaim) {
     static final JwtSettings DISABLED =
-            new JwtSettings("", null, "", "", "sub", Duration.ofSeconds(10));
+            new JwtSettings(
+                    "", null, "", "", "sub", Duration.ofSeconds(10), "", Duration.ofMinutes(5), "");
 
     private static final Setting<String> SECRET =
             Setting.of(
@@ -44,6 +50,27 @@ public record JwtSettings(
                     "",
                     "Enables JWT login with the keys of this JSON Web Key Set. Changes apply within"
                             + " two seconds.");
+    private static final Setting<String> JWKS_URL =
+            Setting.of(
+                    "security.jwt.jwks-url",
+                    ValueTypes.text(),
+                    "",
+                    "Enables JWT login with the JSON Web Key Set at this HTTP or HTTPS URL.");
+    private static final Setting<Duration> JWKS_REFRESH =
+            Setting.of(
+                    "security.jwt.jwks-refresh",
+                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(1)),
+                    "5m",
+                    "How often the URL is fetched. A token that no key verifies causes a fetch too,"
+                            + " at most every ten seconds.");
+    private static final Setting<String> ACL_CLAIM =
+            Setting.of(
+                    "security.jwt.acl-claim",
+                    ValueTypes.text(),
+                    "",
+                    "The claim with the client's [access"
+                            + " rules](../operations/hooks.md#rules-from-a-login), usually `acl`."
+                            + " Empty: none is read.");
     private static final Setting<String> ISSUER =
             Setting.of(
                     "security.jwt.issuer",
@@ -71,10 +98,19 @@ public record JwtSettings(
                     "How long before its `nbf` and after its `exp` a token is valid.");
 
     static final List<Setting<?>> ALL =
-            List.of(SECRET, JWKS_FILE, ISSUER, AUDIENCE, USERNAME_CLAIM, CLOCK_SKEW);
+            List.of(
+                    SECRET,
+                    JWKS_FILE,
+                    JWKS_URL,
+                    JWKS_REFRESH,
+                    ISSUER,
+                    AUDIENCE,
+                    USERNAME_CLAIM,
+                    ACL_CLAIM,
+                    CLOCK_SKEW);
 
     public boolean enabled() {
-        return !secret.isEmpty() || jwksFile != null;
+        return !secret.isEmpty() || jwksFile != null || !jwksUrl.isEmpty();
     }
 
     static JwtSettings of(Values values) {
@@ -85,9 +121,15 @@ public record JwtSettings(
                         values.get(ISSUER),
                         values.get(AUDIENCE),
                         values.get(USERNAME_CLAIM),
-                        values.get(CLOCK_SKEW));
+                        values.get(CLOCK_SKEW),
+                        values.get(JWKS_URL).strip(),
+                        values.get(JWKS_REFRESH),
+                        values.get(ACL_CLAIM));
         if (!jwt.enabled() && !jwt.equals(DISABLED)) {
-            values.warn("security.jwt has no effect without a secret or a jwks-file");
+            values.warn("security.jwt has no effect without a secret or a jwks-file or jwks-url");
+        }
+        if (jwt.jwksUrl.matches("(?i)http://(?!(localhost|127[0-9.]+|\\[::1])([:/]|$)).*")) {
+            values.warn(JWKS_URL, "without HTTPS, whoever can alter this traffic can sign tokens");
         }
         return jwt;
     }

@@ -34,7 +34,8 @@ public record SecuritySettings(
         JwtSettings jwt,
         boolean filterDeliveries,
         boolean certificateLogin,
-        IdentitySettings identity) {
+        IdentitySettings identity,
+        HttpSettings http) {
     public SecuritySettings {
         acl = List.copyOf(acl);
     }
@@ -48,12 +49,16 @@ public record SecuritySettings(
                 JwtSettings.DISABLED,
                 false,
                 true,
-                IdentitySettings.DEFAULTS);
+                IdentitySettings.DEFAULTS,
+                HttpSettings.DISABLED);
     }
 
-    /** Whether a client has to prove its user name, by password, token or certificate. */
+    /** Whether a client has to prove its user name, by password, token, certificate or hook. */
     public boolean verifiesUsers() {
-        return usersFile != null || jwt.enabled() || identity.usesCertificates();
+        return usersFile != null
+                || jwt.enabled()
+                || identity.usesCertificates()
+                || http.login() != null;
     }
 
     /** Who may connect without a user name. */
@@ -220,7 +225,8 @@ public record SecuritySettings(
                                             FILTER_DELIVERIES,
                                             ACL),
                                     IdentitySettings.ALL,
-                                    JwtSettings.ALL)
+                                    JwtSettings.ALL,
+                                    HttpSettings.ALL)
                             .<Setting<?>>flatMap(List::stream)
                             .toList());
 
@@ -228,7 +234,18 @@ public record SecuritySettings(
         Optional<Path> users = values.get(USERS_FILE);
         JwtSettings jwt = JwtSettings.of(values);
         IdentitySettings identity = IdentitySettings.of(values);
-        boolean hasUsers = users.isPresent() || jwt.enabled() || identity.usesCertificates();
+        HttpSettings http = HttpSettings.of(values);
+        if (http.authorize() != null && values.get(FILTER_DELIVERIES)) {
+            throw values.conflict(
+                    FILTER_DELIVERIES,
+                    "cannot be combined with security.http.authorize.url, which decides on"
+                            + " subscriptions");
+        }
+        boolean hasUsers =
+                users.isPresent()
+                        || jwt.enabled()
+                        || identity.usesCertificates()
+                        || http.login() != null;
         if (!hasUsers) {
             identity.warnOfUnverifiedNames(values);
         }
@@ -246,7 +263,8 @@ public record SecuritySettings(
                 jwt,
                 values.get(FILTER_DELIVERIES),
                 values.get(CERTIFICATE_LOGIN),
-                identity);
+                identity,
+                http);
     }
 
     private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)

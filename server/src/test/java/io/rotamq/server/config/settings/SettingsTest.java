@@ -86,6 +86,21 @@ class SettingsTest {
                     entry("security.username-as-client-id", "true"),
                     entry("mqtt.proxy-certificate", "true"),
                     entry("websocket.proxy-certificate", "true"),
+                    entry("security.jwt.jwks-url", "http://127.0.0.1:1/keys"),
+                    entry("security.jwt.jwks-refresh", "1m"),
+                    entry("security.jwt.acl-claim", "acl"),
+                    entry("security.http.login.url", "http://127.0.0.1:1/${username}"),
+                    entry("security.http.login.method", "get"),
+                    entry("security.http.login.headers", "secret"),
+                    entry("security.http.login.body", "'{\"u\": \"${username}\"}'"),
+                    entry("security.http.authorize.url", "http://127.0.0.1:1/acl"),
+                    entry("security.http.authorize.method", "get"),
+                    entry("security.http.authorize.headers", "secret"),
+                    entry("security.http.authorize.body", "'{}'"),
+                    entry("security.http.authorize.cache", "5s"),
+                    entry("security.http.timeout", "1s"),
+                    entry("security.http.max-concurrent", "2"),
+                    entry("security.http.ca", "some.pem"),
                     entry("security.filter-deliveries", "true"),
                     entry("security.jwt.secret", "secret"),
                     entry("security.jwt.jwks-file", "some.pem"),
@@ -149,6 +164,9 @@ class SettingsTest {
                     entry("sharing.max-attempts", "5"),
                     entry("sharing.max-retry-delay", "5s"),
                     entry("sharing.dead-letter-topic", "dead/jobs"),
+                    entry("sharing.on-reject", "redeliver"),
+                    entry("sharing.retry-delay", "1s"),
+                    entry("sharing.max-inflight", "4"),
                     entry("sharing.rules", "[{share: \"a*\", backlog.high-water: 10}]"),
                     entry(
                             "streams",
@@ -223,10 +241,10 @@ class SettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "streams|storage.cold..*|cluster.replicas",
-                "(storage|cluster).enabled|storage.cold.s3..*",
-                "streams|storage.(enabled|cold.directory|cold.s3.credentials)",
-                "streams|storage.(enabled|cold.directory|cold.s3..*-key)"
+                "streams|storage.cold..*|cluster.replicas|.*authorize.url",
+                "(storage|cluster).enabled|storage.cold.s3..*|.*filter-deliveries",
+                "streams|storage.(enabled|cold.directory|cold.s3.credentials)|.*filter-deliveries",
+                "streams|storage.(enabled|cold.directory|cold.s3..*-key)|.*filter-deliveries"
             })
     void showWhatCanBeReadAgain(String omitted) throws Exception {
         Files.createFile(directory.resolve("some.pem"));
@@ -276,6 +294,9 @@ class SettingsTest {
 
     /** What a setting of admin TLS or of the cold tier needs and allows. */
     private static String prerequisites(String key) {
+        if (key.matches("security.http.*(method|headers|body)")) {
+            return key.replaceAll("[a-z]+$", "url: http://127.0.0.1:2/\n");
+        }
         if (key.startsWith("admin.tls.") && !key.endsWith(".enabled")) {
             return "admin.tls.enabled: true\n";
         }

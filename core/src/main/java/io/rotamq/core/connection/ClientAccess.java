@@ -1,0 +1,228 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Authorizer.Answer;
+import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes one connection's requests, and caches the answers of an authorization service. An
+ * answer that has just expired is used while it is refreshed, and for as long as the service fails.
+ * Owned by the connection's shard.
+ */
+final class ClientAccess {
+    private static final int MAX_CACHE_BYTES = 128 * 1024;
+    private static final int ENTRY_BYTES = 160;
+
+    private final EventLoop loop;
+    private final Authorizer authorizer;
+    private final Identity identity;
+
+    /** Least recently used first; null until the service is asked. */
+    private @Nullable SequencedMap<AccessRequest, Entry> cache;
+
+    private int cacheBytes;
+
+    /** Publishers repeat their topic, which then needs no key. */
+    private @Nullable Entry latest;
+
+    private static final class Entry {
+        final AccessRequest request;
+        Decision decision = Decision.ASK;
+
+        /** Whether the service has ever answered this request. */
+        boolean answered;
+
+        boolean refreshing;
+        long refreshAt = Long.MIN_VALUE;
+        long usableUntil = Long.MIN_VALUE;
+
+        Entry(AccessRequest request) {
+            this.request = request;
+        }
+    }
+
+    ClientAccess(EventLoop loop, Authorizer authorizer, Identity identity) {
+        this.loop = loop;
+        this.authorizer = authorizer;
+        this.identity = identity;
+    }
+
+    /** Why the publish is denied; null if it is not. */
+    @Nullable String denial(Publish publish) {
+        Decision decision = local(publish);
+        if (decision.equals(Decision.ASK)) {
+            decision = entry(publish).decision;
+        }
+        return decision instanceof Decision.Denied(var reason) ? reason : null;
+    }
+
+    /** The decision on a subscription, with the service's answer if it was left to that. */
+    Decision resolve(Decision decision, SubscriptionFilter filter, int qos) {
+        Entry entry =
+                cache == null || !decision.equals(Decision.ASK)
+                        ? null
+                        : cache.get(new AccessRequest.Subscribing(filter, qos));
+        return entry == null ? decision : entry.decision;
+    }
+
+    private Decision local(Publish publish) {
+        return TopicPermissions.decide(
+                authorizer, identity, publish.topic(), publish.qos(), publish.retain());
+    }
+
+    /** The requests of a packet for which it must wait; null if there are none. */
+    @Nullable Deque<AccessRequest> unanswered(Packet packet) {
+        if (!authorizer.asksService()) {
+            return null;
+        }
+        evict(); // only here, so that all answers for one packet stay until it is handled
+        if (packet instanceof Subscribe subscribe) {
+            return unanswered(subscribe);
+        }
+        if (packet instanceof Publish publish && local(publish).equals(Decision.ASK)) {
+            Entry entry = entry(publish);
+            if (!isUsable(entry)) {
+                Deque<AccessRequest> one = new ArrayDeque<>(1);
+                one.add(entry.request);
+                return one;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Deque<AccessRequest> unanswered(Subscribe subscribe) {
+        Deque<AccessRequest> missing = new ArrayDeque<>();
+        for (SubscribeRequest each : subscribe.requests()) {
+            SubscriptionFilter filter = SubscriptionFilter.parse(each.filter());
+            if (filter != null
+                    && missing.size() < loop.settings().limits().maximumSubscriptions()
+                    && authorizer
+                            .subscribeOrJoin(identity, filter, each.qos())
+                            .equals(Decision.ASK)) {
+                // A subscription lasts, so it gets no answer that has expired.
+                Entry entry = entry(new AccessRequest.Subscribing(filter, each.qos()));
+                if (loop.now() >= entry.refreshAt) {
+                    missing.add(entry.request);
+                }
+            }
+        }
+        return missing.isEmpty() ? null : missing;
+    }
+
+    /** Asks one at a time, and after a failure no further; {@code then} runs on the shard. */
+    void ask(Deque<AccessRequest> requests, BooleanSupplier wanted, Runnable then) {
+        AccessRequest next = requests.poll();
+        if (next == null || !wanted.getAsBoolean()) {
+            then.run();
+            return;
+        }
+        authorizer.ask(
+                identity,
+                next,
+                answer ->
+                        loop.execute(
+                                () -> {
+                                    store(entry(next), answer);
+                                    while (answer.failed() && !requests.isEmpty()) {
+                                        store(entry(requests.remove()), answer);
+                                    }
+                                    ask(requests, wanted, then);
+                                }));
+    }
+
+    /** After a reload, each answer is asked for again before it is used. */
+    void expire() {
+        if (cache != null) {
+            cache.values()
+                    .forEach(
+                            entry -> {
+                                entry.refreshAt = Long.MIN_VALUE;
+                                entry.usableUntil = Long.MIN_VALUE;
+                            });
+        }
+    }
+
+    private boolean isUsable(Entry entry) {
+        long now = loop.now();
+        if (now < entry.refreshAt) {
+            return true;
+        }
+        if (now >= entry.usableUntil) {
+            return false;
+        }
+        if (!entry.refreshing) {
+            entry.refreshing = true;
+            authorizer.ask(
+                    identity, entry.request, answer -> loop.execute(() -> store(entry, answer)));
+        }
+        return true;
+    }
+
+    private void store(Entry entry, Answer answer) {
+        entry.refreshing = false;
+        entry.refreshAt = loop.now() + answer.validMillis();
+        if (answer.failed() && entry.answered) {
+            entry.usableUntil = Long.MAX_VALUE;
+        } else {
+            entry.answered = !answer.failed();
+            entry.decision = answer.decision();
+            entry.usableUntil = entry.refreshAt + (answer.failed() ? 0 : answer.validMillis());
+        }
+    }
+
+    private Entry entry(Publish publish) {
+        if (latest != null
+                && latest.request instanceof AccessRequest.Publishing known
+                && known.topic().equals(publish.topic())
+                && known.qos() == publish.qos()
+                && known.retain() == publish.retain()) {
+            return latest;
+        }
+        return entry(
+                new AccessRequest.Publishing(publish.topic(), publish.qos(), publish.retain()));
+    }
+
+    private Entry entry(AccessRequest request) {
+        if (cache == null) {
+            cache = new LinkedHashMap<>();
+        }
+        Entry entry = cache.get(request);
+        if (entry == null) {
+            entry = new Entry(request);
+            cacheBytes += weight(request);
+        }
+        cache.putLast(request, entry);
+        latest = entry;
+        return entry;
+    }
+
+    private void evict() {
+        while (cache != null && cacheBytes > MAX_CACHE_BYTES && cache.size() > 1) {
+            cacheBytes -= weight(cache.pollFirstEntry().getKey());
+        }
+    }
+
+    private static int weight(AccessRequest request) {
+        return ENTRY_BYTES
+                + 2
+                        * (request instanceof AccessRequest.Subscribing each
+                                        ? each.filter().toString()
+                                        : request.text())
+                                .length();
+    }
+}

@@ -1,0 +1,186 @@
+package io.rotamq.server.security.external;
+
+import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.mqtt.topic.TopicPattern;
+import io.rotamq.server.security.external.LoginRules.Malformed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * One rule in EMQX's format, with its placeholders filled in.
+ *
+ * @param qosMask has a bit for each QoS to which it applies
+ * @param retain the retain flag to which it applies; null for both
+ */
+record LoginRule(
+        Decision decision,
+        boolean publishes,
+        boolean subscribes,
+        Topics topics,
+        int qosMask,
+        @Nullable Boolean retain) {
+    /** The request's QoS and retain flag are unknown, so a rule with conditions only allows. */
+    static final int ANY_QOS = -1;
+
+    private static final int EVERY_QOS = 0b111;
+    private static final String LITERAL = "eq ";
+
+    /**
+     * The topics of a rule.
+     *
+     * @param filter null if a placeholder had no usable value: an allowing rule then applies to
+     *     nothing, and a denying one to everything
+     * @param literal whether wildcards stand only for themselves
+     */
+    record Topics(@Nullable TopicFilter filter, boolean literal) {
+        static Topics of(JsonNode topic, Map<String, String> values) throws Malformed {
+            String text = topic.stringValue("");
+            boolean literal = text.startsWith(LITERAL);
+            String template = literal ? text.substring(LITERAL.length()) : text;
+            if (TopicFilter.parse(literal ? template : Placeholders.fill(template, _ -> "x"))
+                    == null) {
+                throw new Malformed("its topic is not a topic filter");
+            }
+            if (literal) {
+                return new Topics(TopicFilter.parse(template), true);
+            }
+            String filled = Placeholders.fill(template, name -> values.getOrDefault(name, ""));
+            boolean usable =
+                    Placeholders.namesIn(template).stream()
+                                    .allMatch(
+                                            name ->
+                                                    values.getOrDefault(name, "")
+                                                            .matches("[^/+#]+"))
+                            && !(template.startsWith("${") && filled.startsWith("$"));
+            return new Topics(usable ? TopicFilter.parse(filled) : null, false);
+        }
+    }
+
+    /** Reads a list of rules, or the older object with the topic lists pub, sub and all. */
+    static List<LoginRule> listOf(JsonNode acl, Map<String, String> values) throws Malformed {
+        List<LoginRule> rules = new ArrayList<>();
+        try {
+            if (acl.isArray()) {
+                for (JsonNode rule : acl) {
+                    rules.add(of(rule, rules.size() + 1, values));
+                }
+                return rules;
+            }
+            for (String action : acl.propertyNames()) {
+                addAllowing(rules, action, acl.path(action), values);
+            }
+        } catch (Malformed e) {
+            throw new Malformed(
+                    "acl is malformed in rule " + (rules.size() + 1) + ": " + e.getMessage());
+        }
+        if (acl.isValueNode()) {
+            throw new Malformed("acl is not a list of rules");
+        }
+        return rules;
+    }
+
+    private static void addAllowing(
+            List<LoginRule> rules, String action, JsonNode topics, Map<String, String> values)
+            throws Malformed {
+        if (!List.of("pub", "sub", "all").contains(action) || !topics.isArray()) {
+            throw new Malformed("an object may have only the lists pub, sub and all");
+        }
+        for (JsonNode topic : topics) {
+            rules.add(
+                    new LoginRule(
+                            Decision.ALLOWED,
+                            !action.equals("sub"),
+                            !action.equals("pub"),
+                            Topics.of(topic, values),
+                            EVERY_QOS,
+                            null));
+        }
+    }
+
+    private static LoginRule of(JsonNode rule, int number, Map<String, String> values)
+            throws Malformed {
+        Decision decision =
+                switch (rule.path("permission").stringValue("")) {
+                    case "allow" -> Decision.ALLOWED;
+                    case "deny" ->
+                            new Decision.Denied("denied by rule " + number + " of the login");
+                    default -> throw new Malformed("its permission is not allow or deny");
+                };
+        String action = rule.path("action").stringValue("");
+        if (!action.matches("pub(lish)?|sub(scribe)?|all")) {
+            throw new Malformed("its action is not publish, subscribe or all");
+        }
+        Boolean retain =
+                switch (rule.hasNonNull("retain") ? rule.path("retain").asString("") : "all") {
+                    case "true", "1" -> true;
+                    case "false", "0" -> false;
+                    case "all" -> null;
+                    default -> throw new Malformed("its retain is not true or false");
+                };
+        int qos = rule.hasNonNull("qos") ? qosMask(rule.path("qos")) : EVERY_QOS;
+        return new LoginRule(
+                decision,
+                !action.startsWith("sub"),
+                !action.startsWith("pub"),
+                Topics.of(rule.path("topic"), values),
+                qos,
+                retain);
+    }
+
+    private static int qosMask(JsonNode qos) throws Malformed {
+        List<String> levels =
+                qos.isArray()
+                        ? qos.valueStream().map(each -> each.asString("")).toList()
+                        : List.of(qos.asString("").split(",", -1));
+        int mask = 0;
+        for (String level : levels) {
+            if (!level.strip().matches("[012]")) {
+                throw new Malformed("its qos is not a list of 0, 1 and 2");
+            }
+            mask |= 1 << Integer.parseInt(level.strip());
+        }
+        return mask;
+    }
+
+    boolean appliesToPublish(TopicName topic, int qos, boolean retained) {
+        boolean flagApplies = retain == null || (qos == ANY_QOS ? allows() : retain == retained);
+        if (!publishes || !appliesTo(qos) || !flagApplies) {
+            return false;
+        }
+        TopicFilter filter = topics.filter();
+        if (filter == null) {
+            return !allows();
+        }
+        return !(topics.literal() && filter.hasWildcard()) && filter.matches(topic);
+    }
+
+    /** A denial applies on any overlap, or a wider filter would evade it. */
+    boolean appliesToSubscription(TopicFilter asked, int qos) {
+        TopicFilter filter = topics.filter();
+        if (!subscribes || !appliesTo(qos)) {
+            return false;
+        }
+        if (filter == null) {
+            return !allows();
+        }
+        if (topics.literal()) {
+            return filter.toString().equals(asked.toString());
+        }
+        TopicPattern own = TopicPattern.of(filter.toString());
+        TopicPattern other = TopicPattern.of(asked.toString());
+        return allows() ? own.covers(other) : own.overlaps(other);
+    }
+
+    private boolean appliesTo(int qos) {
+        return qos == ANY_QOS ? allows() || qosMask == EVERY_QOS : (qosMask & 1 << qos) != 0;
+    }
+
+    private boolean allows() {
+        return decision instanceof Decision.Allowed;
+    }
+}

@@ -1,0 +1,178 @@
+package io.rotamq.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rotamq.access.HookService.Response;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.Type;
+import io.rotamq.testkit.WillMessage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Authorization through a service that denies "no/", ignores "acl/" and allows the rest. */
+@Timeout(120)
+class AuthorizationHookTest {
+    @TempDir static Path directory;
+    @AutoClose private static ConfiguredBroker broker;
+    @AutoClose private final HookService service = new HookService();
+
+    AuthorizationHookTest() throws Exception {}
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new ConfiguredBroker(directory, "storage.enabled: false");
+    }
+
+    @BeforeEach
+    void useTheService() throws Exception {
+        configure("");
+        service.answer(
+                request ->
+                        Response.result(
+                                switch (request.field("topic").split("/", 2)[0]) {
+                                    case "no" -> "deny";
+                                    case "acl" -> "ignore";
+                                    default -> "allow";
+                                }));
+    }
+
+    private void configure(String more) throws Exception {
+        broker.reload("security.http.authorize.url: " + service.url() + "\n" + more);
+    }
+
+    private static RawClient client(String id) {
+        return broker.client(ConnectPacket.v5(id));
+    }
+
+    private static boolean mayPublish(RawClient client, String topic) {
+        return client.publish(PublishPacket.of(topic, topic).qos(1, 1)).code() < 0x80;
+    }
+
+    @Test
+    void decidesOnEachFilterWithoutItsSharePrefixAndLeavesIgnoredOnesToTheAcl() throws Exception {
+        SubscribePacket filters =
+                SubscribePacket.id(1)
+                        .filter("$share/g/jobs/+", 1)
+                        .filter("no/#", 0)
+                        .filter("acl/yes", 0)
+                        .filter("acl/other", 0);
+        assertThat(client("first").trySubscribe(filters).codes())
+                .containsExactly(1, 0x87, 0x87, 0x87);
+        assertThat(
+                        Stream.of("clientid", "action", "topic", "qos")
+                                .map(service.requests.getFirst()::field))
+                .containsExactly("first", "subscribe", "jobs/+", "1");
+
+        configure("security.acl: [{topic: acl/yes}, {topic: 'no/#'}]");
+        assertThat(client("second").trySubscribe(filters).codes())
+                .containsExactly(1, 0x87, 0, 0x87);
+    }
+
+    @Test
+    void keepsTheOrderOfPublishesAndAsksOncePerTopic() {
+        RawClient reader = client("reader");
+        reader.subscribe("order/#", 0);
+        RawClient writer = client("writer");
+        List<String> numbers = IntStream.range(0, 300).mapToObj(String::valueOf).toList();
+
+        numbers.forEach(
+                n ->
+                        writer.send(
+                                PublishPacket.of("order/" + Integer.parseInt(n) % 3, n),
+                                PublishPacket.of("no/1", n)));
+        writer.finishSending();
+
+        assertThat(reader.receive(300)).extracting(Received::text).isEqualTo(numbers);
+        assertThat(service.requests).hasSize(5);
+    }
+
+    @Test
+    void anOutageRevokesNothingAndGrantsNothing() throws Exception {
+        configure("security.http.authorize.cache: 0\nsecurity.acl: [{topic: '#'}]");
+        RawClient client = client("steady");
+        client.subscribe("known", 0);
+        assertThat(mayPublish(client, "known")).isTrue();
+        client.receive();
+
+        service.answer(200, "not JSON");
+        assertThat(mayPublish(client, "new")).isFalse();
+        service.close();
+        configure("security.acl: [{topic: '#'}]");
+
+        assertThat(mayPublish(client, "known")).isTrue();
+        assertThat(client.receive().text()).isEqualTo("known");
+        assertThat(mayPublish(client, "newer")).isFalse();
+        assertThat(client.trySubscribe(SubscribePacket.id(2).filter("a", 0).filter("b", 0)).codes())
+                .containsExactly(0x87, 0x87);
+        assertThat(broker.run("clients show steady").out())
+                .contains("the authorization service is unavailable");
+    }
+
+    @Test
+    void aChangedAnswerAppliesOnceTheCachedOneHasExpired() throws Exception {
+        configure("security.http.authorize.cache: 100ms");
+        RawClient client = client("revoked");
+        assertThat(mayPublish(client, "t")).isTrue();
+
+        service.answer(_ -> Response.result("deny"));
+
+        await().until(() -> !mayPublish(client, "t"));
+    }
+
+    @Test
+    void asksAboutAWillAtConnectOnWhicheverShard() {
+        RawClient watcher = client("watcher");
+        watcher.subscribe("wills/#", 0);
+        for (int i = 0; i < 4; i++) {
+            RawClient device = broker.open();
+            device.send(
+                    ConnectPacket.v5("device").lasting(60).will(WillMessage.of("wills/d", "gone")),
+                    PublishPacket.of("wills/d", "eager"));
+            assertThat(device.expect(Type.CONNACK).code()).isZero();
+            assertThat(watcher.receive().text()).isEqualTo("eager");
+            device.reset();
+            assertThat(watcher.receive().text()).isEqualTo("gone");
+        }
+
+        assertThat(broker.login(ConnectPacket.v5("denied").will(WillMessage.of("no/will", "x"))))
+                .isEqualTo(0x87);
+        service.close();
+        assertThat(broker.login(ConnectPacket.v5("unlucky").will(WillMessage.of("wills/u", "x"))))
+                .isEqualTo(0x88);
+    }
+
+    @Test
+    void aSessionKeepsWhatTheServiceAllowedOnlyForTheSameUser() {
+        RawClient owner =
+                broker.client(ConnectPacket.v5("shared").lasting(60).credentials("ann", "x"));
+        owner.subscribe("private", 1);
+        owner.leave();
+        RawClient writer = client("sender");
+        writer.publish("private", "one", 1);
+        owner =
+                broker.client(
+                        ConnectPacket.v5("shared").lasting(60).resume().credentials("ann", "x"));
+        assertThat(owner.receive().text()).isEqualTo("one");
+        owner.leave();
+        writer.publish("private", "two", 1);
+
+        RawClient other =
+                broker.client(
+                        ConnectPacket.v5("shared").lasting(60).resume().credentials("eve", "x"));
+
+        other.expectNothingFrom(writer);
+    }
+}

@@ -1,0 +1,119 @@
+package io.rotamq.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.SubscribePacket;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** JWT keys from a URL, and rules from a token. */
+@Timeout(120)
+class RemoteKeysTest {
+    private final ECKey first = new ECKeyGenerator(Curve.P_256).keyID("1").generate();
+    private final ECKey second = new ECKeyGenerator(Curve.P_256).keyID("2").generate();
+
+    @TempDir Path directory;
+    @AutoClose private final HookService provider = new HookService();
+
+    RemoteKeysTest() throws Exception {}
+
+    private void publish(JWK... keys) {
+        provider.answer(200, new JWKSet(List.of(keys)).toString());
+    }
+
+    private String yaml(String more) {
+        return "storage.enabled: false\nsecurity.jwt.jwks-url: " + provider.url() + "\n" + more;
+    }
+
+    private static ConnectPacket with(ECKey key, String claims) throws JOSEException {
+        JWSObject token =
+                new JWSObject(
+                        new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
+                        new Payload(
+                                ("{'sub': 'ann', 'exp': 4102444800" + claims + "}")
+                                        .replace('\'', '"')));
+        token.sign(new ECDSASigner(key));
+        return ConnectPacket.v5("").credentials("jwt", token.serialize());
+    }
+
+    @Test
+    void aNewKeyIsFetchedForItsFirstTokenButBadTokensCauseNoFlood() throws Exception {
+        publish(first);
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, yaml(""))) {
+            await().until(() -> provider.requests.size() == 1);
+            broker.client(with(first, ""));
+            publish(first, second);
+
+            assertThat(broker.login(with(second, ""))).isZero();
+            ECKey unknown = new ECKeyGenerator(Curve.P_256).keyID("3").generate();
+            for (int i = 0; i < 20; i++) {
+                assertThat(broker.login(with(unknown, ""))).isEqualTo(0x86);
+            }
+            assertThat(provider.requests).hasSizeLessThan(6);
+        }
+    }
+
+    @Test
+    void anOutageOfTheProviderRevokesNothingButARemovedKeyDoes() throws Exception {
+        provider.answer(503, "");
+        String yaml = yaml("security.jwt.jwks-refresh: 1s");
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, yaml)) {
+            assertThat(broker.login(with(first, ""))).isEqualTo(0x88);
+            publish(first);
+            await().until(() -> broker.login(with(first, "")) == 0);
+            RawClient connected = broker.client(with(first, ""));
+
+            provider.answer(200, "<html>");
+            int before = provider.requests.size();
+            broker.reload(yaml);
+            await().until(() -> provider.requests.size() > before);
+            assertThat(broker.login(with(first, ""))).isZero();
+            connected.ping();
+
+            publish(second);
+            connected.expectDisconnect(0x87);
+        }
+    }
+
+    @Test
+    void theAclClaimRestrictsItsClient() throws Exception {
+        publish(first);
+        try (ConfiguredBroker broker =
+                new ConfiguredBroker(directory, yaml("security.jwt.acl-claim: acl"))) {
+            RawClient client =
+                    broker.client(
+                            with(
+                                    first,
+                                    ", 'acl': [{'permission': 'allow', 'action': 'all', 'topic':"
+                                            + " 'u/${username}/#', 'qos': [0]}]"));
+
+            assertThat(
+                            client.trySubscribe(
+                                            SubscribePacket.id(1)
+                                                    .filter("u/ann/#", 0)
+                                                    .filter("u/bob/#", 0))
+                                    .codes())
+                    .containsExactly(0, 0x87);
+            assertThat(broker.login(with(first, ", 'acl': [{'permission': 'perhaps'}]")))
+                    .isEqualTo(0x86);
+        }
+    }
+}
