@@ -39,8 +39,22 @@ paths:
                   listener: {type: [string, "null"]}
                   certificate: {type: [string, "null"], description: The subject of the client certificate}
                   queued-bytes: {type: integer, description: The memory of queued and in-flight messages}
+                  disk:
+                    type: object
+                    description: The part of the queue that is on disk, and the bytes that it may use there
+                    properties:
+                      messages: {type: integer}
+                      bytes: {type: integer}
+                      quota: {type: integer}
                   traffic: {$ref: "#/components/schemas/ClientTraffic"}
                   drops: {type: object, additionalProperties: {type: integer}}
+                  rate-limit:
+                    type: [object, "null"]
+                    properties:
+                      messages: {type: [number, "null"], description: Per second}
+                      bytes: {type: [number, "null"], description: Per second}
+                      delayed-ms: {type: integer, description: For how long in all the connection was not read}
+                      slowed: {type: boolean, description: Whether that happened in the last ten seconds}
                   refusals: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
     delete:

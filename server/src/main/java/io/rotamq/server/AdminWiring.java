@@ -39,6 +39,7 @@ import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ final class AdminWiring {
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
+    private final List<Function<Nodes, ApiModule>> added = new ArrayList<>();
     private List<ApiModule> modules = List.of();
 
     AdminWiring(
@@ -111,6 +113,11 @@ final class AdminWiring {
         }
     }
 
+    /** Adds a module that the broker wires itself; before {@link #start}. */
+    void add(Function<Nodes, ApiModule> module) {
+        added.add(module);
+    }
+
     void stop() {
         modules.forEach(ApiModule::close);
     }
@@ -137,6 +144,7 @@ final class AdminWiring {
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new SharingRoutes(groups));
         all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));
+        added.forEach(module -> all.add(module.apply(nodes)));
         return all;
     }
 

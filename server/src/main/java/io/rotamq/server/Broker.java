@@ -25,6 +25,8 @@ import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
+import io.rotamq.server.security.ban.BanRoutes;
+import io.rotamq.server.security.ban.Bans;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.sharing.StoredRules;
 import io.rotamq.server.status.Phase;
@@ -104,8 +106,14 @@ public final class Broker implements RunningBroker {
     public static Broker start(Configuration configuration, StoreOpener opener)
             throws StartException {
         try {
-            ReloadableSecurity access = ReloadableSecurity.open(configuration.security());
-            Broker broker = start(configuration, access.security(), opener);
+            Bans bans =
+                    Bans.open(
+                            configuration.storage().enabled()
+                                    ? configuration.node().data().resolve("bans.json")
+                                    : null);
+            ReloadableSecurity access =
+                    ReloadableSecurity.open(configuration.security(), bans::refusal);
+            Broker broker = start(configuration, access.security(), bans, opener);
             broker.access = access;
             access.watch(broker.node::reauthorize);
             return broker;
@@ -119,15 +127,16 @@ public final class Broker implements RunningBroker {
             Configuration configuration, Authenticator authenticator, Authorizer authorizer)
             throws StartException {
         Security security = new Security(authenticator, authorizer, ConnectPrecheck.NONE);
-        return start(configuration, security, RocksDbStore::open);
+        return start(configuration, security, null, RocksDbStore::open);
     }
 
-    private static Broker start(Configuration configuration, Security security, StoreOpener opener)
+    private static Broker start(
+            Configuration configuration, Security security, @Nullable Bans bans, StoreOpener opener)
             throws StartException {
         // First, so that liveness probes succeed during a long recovery.
         AdminServer admin = AdminWiring.listen(configuration);
         try {
-            return start(configuration, security, opener, admin);
+            return start(configuration, security, bans, opener, admin);
         } catch (StartException | RuntimeException e) {
             if (admin != null) {
                 admin.stop();
@@ -139,6 +148,7 @@ public final class Broker implements RunningBroker {
     private static Broker start(
             Configuration configuration,
             Security security,
+            @Nullable Bans bans,
             StoreOpener opener,
             @Nullable AdminServer admin)
             throws StartException {
@@ -186,7 +196,7 @@ public final class Broker implements RunningBroker {
             if (presence != null) {
                 presence.start();
             }
-            broker.listen(configuration, sharing, streams);
+            broker.listen(configuration, sharing, streams, bans);
         } catch (IOException | StreamException e) {
             broker.stop();
             throw new StartException(String.valueOf(e.getMessage()), e);
@@ -417,7 +427,11 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    private void listen(Configuration configuration, NodeSharing sharing, StreamService streams)
+    private void listen(
+            Configuration configuration,
+            NodeSharing sharing,
+            StreamService streams,
+            @Nullable Bans bans)
             throws IOException {
         List<Endpoint> bound = new ArrayList<>();
         Endpoints opened = TransportConfiguration.bind(configuration, loops);
@@ -426,6 +440,10 @@ public final class Broker implements RunningBroker {
             bound.add(new Endpoint(endpoint.name(), endpoint.host(), endpoint.port()));
         }
         adminWiring = new AdminWiring(configuration, node, loops, data, membership, adoptions);
+        if (bans != null) {
+            adminWiring.add(
+                    nodes -> new BanRoutes(bans, nodes, membership != null, node::reauthorize));
+        }
         adminWiring.start(admin, () -> phase, sharing, streams, events);
         if (admin != null) {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));

@@ -72,7 +72,8 @@ final class TransportConfiguration {
                 new DecoderLimits(
                         limits.maxConnectSize(),
                         limits.maxPacketSize(),
-                        configuration.mqtt().topicAliasMaximum()));
+                        configuration.mqtt().topicAliasMaximum()),
+                configuration.security().rates().connections());
     }
 
     private static int maxConnections(Configuration configuration) {

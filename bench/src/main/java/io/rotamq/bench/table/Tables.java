@@ -26,6 +26,8 @@ final class Tables implements Iterable<String> {
         tables.put("speed", new SpeedTable());
         tables.put("tls", new TlsTable());
         tables.put("connections", new ConnectionsTable());
+        tables.put("limits", AccessTables::limits);
+        tables.put("logins", AccessTables::logins);
         tables.put("clean", new CleanSessionsTable());
         tables.put("strategies", new StrategiesTable());
         tables.put("trace", new TraceTable());

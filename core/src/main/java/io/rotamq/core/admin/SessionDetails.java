@@ -1,9 +1,11 @@
 package io.rotamq.core.admin;
 
 import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
@@ -27,8 +29,10 @@ public record SessionDetails(
             @Nullable String listener,
             @Nullable String certificate,
             long queuedBytes,
+            PagedUsage disk,
             Traffic traffic,
-            Map<String, Long> drops) {}
+            Map<String, Long> drops,
+            @Nullable RateStatus rateLimit) {}
 
     /** One subscription, as it was granted. */
     public record Options(
@@ -56,8 +60,10 @@ public record SessionDetails(
                 identity.hasConnection() ? identity.connection().listener() : null,
                 identity.connection().certificateSubject(),
                 entry.session().heldBytes(),
+                entry.session().paged(),
                 client == null ? earlier : client.traffic(),
-                entry.drops());
+                entry.drops(),
+                client == null ? null : client.rateStatus());
     }
 
     private static Options options(Subscription subscription) {

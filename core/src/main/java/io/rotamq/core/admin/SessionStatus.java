@@ -60,7 +60,7 @@ public record SessionStatus(
                 time(last == null ? entry.offlineSince() : last.at()),
                 last == null ? null : last.reason().name(),
                 last == null ? null : last.reason().detail(),
-                false);
+                entry.isRateLimited());
     }
 
     private static @Nullable String time(long wallMillis) {

@@ -1,6 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Answer;
@@ -60,6 +61,10 @@ final class ClientAccess {
         this.loop = loop;
         this.authorizer = authorizer;
         this.identity = identity;
+    }
+
+    RateLimit rateLimit() {
+        return authorizer.rateLimit(identity);
     }
 
     /** Why the publish is denied; null if it is not. */

@@ -3,6 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.AttachedClient;
@@ -54,10 +55,6 @@ public final class ClientConnection implements AttachedClient {
     private static final String NOT_FOR_SERVERS = "a packet that only servers send";
     private static final String NO_AUTHENTICATION = "AUTH without an authentication method";
 
-    // The reasons to pause reading.
-    private static final int BACKPRESSURE = 1;
-    private static final int BUFFERING = 2;
-
     private final Connection transport;
     private final EventLoop loop;
     private final Connections connections;
@@ -65,6 +62,7 @@ public final class ClientConnection implements AttachedClient {
     private final ConnectHandler connects;
     private final SubscribeHandler subscribes;
     private final ConnectionTimer timer;
+    private final ReadControl reads;
 
     /** Set while a session is attached. */
     private @Nullable ConnectionState state;
@@ -76,7 +74,7 @@ public final class ClientConnection implements AttachedClient {
     private @Nullable Deque<Packet> buffered;
 
     private DisconnectReason closeReason = DisconnectReason.TCP_CLOSED;
-    private int pauses;
+
     private boolean accepted;
     private boolean closed;
     private boolean removed;
@@ -95,6 +93,7 @@ public final class ClientConnection implements AttachedClient {
         this.connects = connects;
         this.subscribes = subscribes;
         this.timer = new ConnectionTimer(loop);
+        this.reads = new ReadControl(transport, timer);
     }
 
     public void receive(Packet packet) {
@@ -154,7 +153,10 @@ public final class ClientConnection implements AttachedClient {
 
     private void receive(Packet packet, ConnectionState peer) {
         switch (packet) {
-            case Publish publish -> publishes(peer).receive(publish);
+            case Publish publish -> {
+                reads.count(publish);
+                publishes(peer).receive(publish);
+            }
             case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
             case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
             case Pubrel pubrel -> publishes(peer).release(pubrel);
@@ -245,14 +247,14 @@ public final class ClientConnection implements AttachedClient {
     void bufferInput() {
         if (buffered == null) {
             buffered = new ArrayDeque<>();
-            pause(BUFFERING);
+            reads.pause(ReadControl.BUFFERING);
         }
     }
 
     private @Nullable Deque<Packet> stopBuffering() {
         Deque<Packet> packets = buffered;
         buffered = null;
-        resume(BUFFERING);
+        reads.resume(ReadControl.BUFFERING);
         return packets;
     }
 
@@ -268,6 +270,7 @@ public final class ClientConnection implements AttachedClient {
                 new ConnectionState(connect, entry, identity, connections.access(identity));
         timer.cancel();
         state = opened;
+        reads.limit(loop, identity, opened.access.rateLimit());
         AccessToken token = opened.identity.token();
         if (token != null) {
             timer.startTokenExpiry(
@@ -352,14 +355,7 @@ public final class ClientConnection implements AttachedClient {
 
     /** Back-pressure. */
     void pauseReading() {
-        pause(BACKPRESSURE);
-    }
-
-    /** The keep alive is suspended meanwhile. */
-    private void pause(int reason) {
-        pauses |= reason;
-        timer.pause();
-        transport.setReading(false);
+        reads.pause(ReadControl.BACKPRESSURE);
     }
 
     /** True if the client is no longer throttled. */
@@ -368,14 +364,7 @@ public final class ClientConnection implements AttachedClient {
     }
 
     void resumeReading() {
-        resume(BACKPRESSURE);
-    }
-
-    private void resume(int reason) {
-        pauses &= ~reason;
-        if (pauses == 0 && !closed && timer.resume()) {
-            transport.setReading(true);
-        }
+        reads.resume(ReadControl.BACKPRESSURE);
     }
 
     @Override
@@ -424,7 +413,13 @@ public final class ClientConnection implements AttachedClient {
     public void accessChanged() {
         if (state != null) {
             state.access.expire();
+            reads.limit(loop, state.identity, state.access.rateLimit());
         }
+    }
+
+    @Override
+    public @Nullable RateStatus rateStatus() {
+        return reads.rateStatus();
     }
 
     @Override
@@ -460,6 +455,7 @@ public final class ClientConnection implements AttachedClient {
 
     private void detach(boolean takenOver) {
         timer.cancel();
+        reads.close();
         ConnectionState peer = state;
         state = null;
         if (peer != null) {

@@ -404,7 +404,8 @@ public final class ConnectHandler {
         loop.meter().refuse(Operation.CONNECT, code, identity, reason);
         client.transport()
                 .established(connect.version(), connect.properties().maximumPacketSize(), 0, true);
-        sendRefusal(client, code, reason);
+        boolean unknownCode = code == ReasonCode.BANNED && !connect.version().isV5();
+        sendRefusal(client, unknownCode ? ReasonCode.NOT_AUTHORIZED : code, reason);
     }
 
     private void sendRefusal(ClientConnection client, ReasonCode code, String reason) {

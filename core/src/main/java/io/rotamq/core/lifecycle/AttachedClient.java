@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.ProtocolVersion;
@@ -34,4 +35,9 @@ public interface AttachedClient {
 
     /** The users, rules or limits have been reloaded. */
     default void accessChanged() {}
+
+    /** Null without a rate limit. */
+    default @Nullable RateStatus rateStatus() {
+        return null;
+    }
 }

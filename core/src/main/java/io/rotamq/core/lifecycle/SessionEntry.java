@@ -1,6 +1,7 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
@@ -171,5 +172,11 @@ public final class SessionEntry {
     /** The messages for this client that were dropped here, by reason. */
     public Map<String, Long> drops() {
         return DropCount.byLabel(drops);
+    }
+
+    /** Whether a rate limit has just slowed its client. */
+    public boolean isRateLimited() {
+        RateStatus rate = client == null ? null : client.rateStatus();
+        return rate != null && rate.slowed();
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.core.port;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.RateLimit;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -57,6 +58,11 @@ public interface Authorizer {
     /** The same, for rules that depend on the QoS. */
     default Decision subscribeOrJoin(Identity client, SubscriptionFilter filter, int qos) {
         return subscribeOrJoin(client, filter);
+    }
+
+    /** Asked at CONNECT, and again when access changes. */
+    default RateLimit rateLimit(Identity client) {
+        return RateLimit.NONE;
     }
 
     /** Whether a decision can be {@link Decision#ASK}. */

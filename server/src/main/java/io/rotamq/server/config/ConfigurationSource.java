@@ -9,6 +9,7 @@ import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.config.parser.YamlFile;
 import io.rotamq.server.config.settings.AdminSettings;
 import io.rotamq.server.config.settings.LogSettings;
+import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.config.settings.Settings;
 import io.rotamq.server.config.sharing.GroupOptions;
@@ -103,6 +104,7 @@ public final class ConfigurationSource {
         all.add(SharingSettings.RULES);
         all.addAll(SecuritySettings.SECTION.settings());
         all.remove(SecuritySettings.FILTER_DELIVERIES);
+        all.addAll(RateSettings.RELOADABLE);
         all.add(LogSettings.LEVEL);
         all.add(AdminSettings.TOKENS_FILE);
         return Set.copyOf(all);

@@ -32,8 +32,7 @@ public final class Endpoints {
         this.limits = limits;
         this.tls = tls;
         this.limiter =
-                new ConnectionLimiter(
-                        limits.maxConnections(), loops.counters(), loops.loop(0).shard().meter());
+                new ConnectionLimiter(limits, loops.counters(), loops.loop(0).shard().meter());
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.rotamq.server.net;
 
+import io.rotamq.core.client.Rate;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of connections.
@@ -13,7 +15,16 @@ import java.time.Duration;
  * @param decoder packet size limits
  */
 public record TransportLimits(
-        int maxConnections, int outboundBuffer, Duration closeTimeout, DecoderLimits decoder) {
+        int maxConnections,
+        int outboundBuffer,
+        Duration closeTimeout,
+        DecoderLimits decoder,
+        @Nullable Rate connectionRate) {
+    /** Without a limit on the rate of new connections. */
+    public TransportLimits(
+            int maxConnections, int outboundBuffer, Duration closeTimeout, DecoderLimits decoder) {
+        this(maxConnections, outboundBuffer, closeTimeout, decoder, null);
+    }
 
     /** The pending bytes at which a full connection becomes writable again. */
     int lowWaterMark() {

@@ -1,6 +1,7 @@
 package io.rotamq.server.security;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
@@ -10,6 +11,7 @@ import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +39,7 @@ public final class ReloadableSecurity
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("rotamq-users-file").daemon().factory());
     private final boolean filtersDeliveries;
+    private final Function<Identity, Result.@Nullable Refused> bans;
     private volatile Snapshot current;
     private volatile Runnable onChange = () -> {};
 
@@ -43,6 +47,7 @@ public final class ReloadableSecurity
             @Nullable Users users,
             @Nullable JwtLogin jwt,
             @Nullable RevocationLists revocations,
+            RateSettings rates,
             Security security) {
         static Snapshot load(SecuritySettings settings, @Nullable Snapshot previous)
                 throws IOException {
@@ -57,11 +62,19 @@ public final class ReloadableSecurity
             }
             RevocationLists revocations = Security.revocations(settings);
             return new Snapshot(
-                    users, jwt, revocations, Security.of(settings, users, jwt, revocations));
+                    users,
+                    jwt,
+                    revocations,
+                    settings.rates(),
+                    Security.of(settings, users, jwt, revocations));
         }
     }
 
-    private ReloadableSecurity(Snapshot first, boolean filtersDeliveries) {
+    private ReloadableSecurity(
+            Snapshot first,
+            boolean filtersDeliveries,
+            Function<Identity, Result.@Nullable Refused> bans) {
+        this.bans = bans;
         this.filtersDeliveries = filtersDeliveries;
         current = first;
     }
@@ -69,10 +82,14 @@ public final class ReloadableSecurity
     /**
      * Reads the users, if there are any.
      *
+     * @param bans gives the refusal of a banned client, and null for any other
      * @throws IOException when their file cannot be used; the message is for operators
      */
-    public static ReloadableSecurity open(SecuritySettings settings) throws IOException {
-        return new ReloadableSecurity(Snapshot.load(settings, null), settings.filterDeliveries());
+    public static ReloadableSecurity open(
+            SecuritySettings settings, Function<Identity, Result.@Nullable Refused> bans)
+            throws IOException {
+        return new ReloadableSecurity(
+                Snapshot.load(settings, null), settings.filterDeliveries(), bans);
     }
 
     /** A view that always answers from the current users and rules. */
@@ -156,7 +173,8 @@ public final class ReloadableSecurity
 
     @Override
     public Result.@Nullable Refused restriction(Identity client) {
-        return current.security().authenticator().restriction(client);
+        Result.Refused banned = bans.apply(client);
+        return banned != null ? banned : current.security().authenticator().restriction(client);
     }
 
     @Override
@@ -199,6 +217,11 @@ public final class ReloadableSecurity
         return filtersDeliveries && !filter.isShared()
                 ? Decision.ALLOWED
                 : current.security().authorizer().subscribeOrJoin(client, filter, qos);
+    }
+
+    @Override
+    public RateLimit rateLimit(Identity client) {
+        return current.rates().limitOf(client.username());
     }
 
     @Override

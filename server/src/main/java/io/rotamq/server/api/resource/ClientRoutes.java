@@ -152,7 +152,7 @@ public final class ClientRoutes implements ApiModule {
                 switch (selection.state()) {
                     case "connected" -> entry.client() != null;
                     case "offline" -> entry.client() == null;
-                    case "rate-limited" -> false;
+                    case "rate-limited" -> entry.isRateLimited();
                     default -> true;
                 };
         return inState

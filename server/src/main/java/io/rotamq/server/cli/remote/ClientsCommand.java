@@ -2,6 +2,7 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
+import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -13,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code rotamq clients}. */
 @Command(
         name = "clients",
-        description = "Lists, disconnects and deletes the sessions of all nodes.")
+        description = "Lists, disconnects, deletes and bans the clients of all nodes.")
 final class ClientsCommand {
     private ClientsCommand() {}
 
@@ -23,7 +24,10 @@ final class ClientsCommand {
                 .addSubcommand(new Show(context))
                 .addSubcommand(new Refusals(context))
                 .addSubcommand(new Disconnect(context))
-                .addSubcommand(new Delete(context));
+                .addSubcommand(new Delete(context))
+                .addSubcommand(new BanListing(context))
+                .addSubcommand(new Ban(context))
+                .addSubcommand(new Unban(context));
     }
 
     @Command(name = "list", description = "Lists sessions; a search also matches user names.")
@@ -98,11 +102,13 @@ final class ClientsCommand {
                     "disconnect-reason",
                     "disconnect-detail",
                     "rate-limited",
+                    "rate-limit",
                     "session-expiry",
                     "queued",
                     "queued-bytes",
                     "in-flight",
                     "window");
+            JsonTables.counts(answer.path("disk"), context.out(), "ON DISK");
             JsonTables.counts(answer.path("traffic"), context.out(), "TRAFFIC");
             JsonTables.counts(answer.path("drops"), context.out(), "DROPPED");
             printLine("");
@@ -228,6 +234,106 @@ final class ClientsCommand {
         @Override
         void table(JsonNode answer) {
             printLine("Deleted the session of " + id);
+        }
+    }
+
+    @Command(name = "bans", description = "Lists the bans in force.")
+    static final class BanListing extends GroupsCommand.JsonApiCommand {
+        BanListing(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            print(broker.get("/api/v1/bans", Map.of()));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            JsonTables.rows(
+                    answer.path("items"),
+                    context.out(),
+                    "kind",
+                    "value",
+                    "created-at",
+                    "until",
+                    "reason");
+        }
+    }
+
+    /** A command about one ban. */
+    abstract static class BanCommand extends GroupsCommand.JsonApiCommand {
+        @Parameters(index = "0", paramLabel = "KIND", description = "client-id, user or address.")
+        private String kind = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "VALUE",
+                description = "The exact name, or an IP address or range such as 10.1.0.0/16.")
+        private String value = "";
+
+        BanCommand(CommandContext context) {
+            super(context);
+        }
+
+        Map<String, String> subject() {
+            return Map.of("kind", kind, "value", value);
+        }
+
+        static String subject(JsonNode ban) {
+            return "the " + ban.path("kind").asString() + " " + ban.path("value").asString();
+        }
+    }
+
+    @Command(
+            name = "ban",
+            description = "Disconnects and refuses clients, on all nodes. Their sessions stay.")
+    static final class Ban extends BanCommand {
+        @Option(
+                names = "--for",
+                paramLabel = "DURATION",
+                description = "Such as 30m or 7d (default: until it is lifted).")
+        private String duration = "";
+
+        @Option(names = "--reason", paramLabel = "TEXT", description = "A note for operators.")
+        private String reason = "";
+
+        Ban(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            Map<String, String> ban = new HashMap<>(subject());
+            ban.put("duration", duration);
+            ban.put("reason", reason);
+            print(broker.post("/api/v1/bans", ban));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            printLine(
+                    "Banned "
+                            + subject(answer)
+                            + " until "
+                            + answer.path("until").stringValue("it is lifted"));
+        }
+    }
+
+    @Command(name = "unban", description = "Lifts a ban on all nodes.")
+    static final class Unban extends BanCommand {
+        Unban(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            print(broker.delete("/api/v1/bans", subject()));
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            printLine("Lifted the ban of " + subject(answer));
         }
     }
 }

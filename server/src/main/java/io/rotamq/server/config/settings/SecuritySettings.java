@@ -35,7 +35,8 @@ public record SecuritySettings(
         boolean filterDeliveries,
         boolean certificateLogin,
         IdentitySettings identity,
-        HttpSettings http) {
+        HttpSettings http,
+        RateSettings rates) {
     public SecuritySettings {
         acl = List.copyOf(acl);
     }
@@ -50,7 +51,8 @@ public record SecuritySettings(
                 false,
                 true,
                 IdentitySettings.DEFAULTS,
-                HttpSettings.DISABLED);
+                HttpSettings.DISABLED,
+                RateSettings.NONE);
     }
 
     /** Whether a client has to prove its user name, by password, token, certificate or hook. */
@@ -264,7 +266,8 @@ public record SecuritySettings(
                 values.get(FILTER_DELIVERIES),
                 values.get(CERTIFICATE_LOGIN),
                 identity,
-                http);
+                http,
+                RateSettings.of(values, hasUsers));
     }
 
     private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)

@@ -21,6 +21,7 @@ public final class Settings {
                     AdminSettings.SECTION,
                     ProtocolSettings.SECTION,
                     LimitSettings.SECTION,
+                    RateSettings.SECTION,
                     SessionSettings.SECTION,
                     SubscriptionSettings.SECTION,
                     SharingSettings.SECTION,

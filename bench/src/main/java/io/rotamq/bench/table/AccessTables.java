@@ -1,0 +1,158 @@
+package io.rotamq.bench.table;
+
+import com.sun.net.httpserver.HttpServer;
+import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.Sample;
+import io.rotamq.bench.process.Node;
+import io.rotamq.bench.process.Probe;
+import io.rotamq.launcher.Wait;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The cost of rate limits, and of logins through an HTTP service. */
+final class AccessTables {
+    private static final Duration HOOK_DELAY = Duration.ofMillis(50);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(2);
+
+    private AccessTables() {}
+
+    /** Two brokers take turns; the limits of one are so high that no client is slowed. */
+    static void limits(Harness harness) throws IOException {
+        Node off = harness.rotamq();
+        Node on =
+                harness.rotamq(
+                        "limits.rate.messages=100000000/s",
+                        "limits.rate.bytes=100GiB/s",
+                        "limits.rate.connections=1000000/s");
+        harness.header(
+                "Load",
+                "Per second, off",
+                "Per second, on",
+                "CPU µs, off",
+                "CPU µs, on",
+                "CPU change %");
+        for (String load :
+                List.of(
+                        "share --qos 0",
+                        "share --qos 1",
+                        "conn --connections " + harness.scaled(5_000))) {
+            harness.warmUp(off, load);
+            harness.warmUp(on, load);
+            List<Sample> without = new ArrayList<>();
+            List<Sample> with = new ArrayList<>();
+            for (int run = 0; run < harness.runs(); run++) {
+                without.add(harness.sample(off, load));
+                with.add(harness.sample(on, load));
+            }
+            harness.row(
+                    load,
+                    Sample.median(without, Sample::rate),
+                    Sample.median(with, Sample::rate),
+                    Sample.median(without, Sample::cpu),
+                    Sample.median(with, Sample::cpu),
+                    String.format(Locale.ROOT, "%+.1f", Sample.cpuChange(without, with)));
+        }
+    }
+
+    /** A fleet logs in while two connected clients time their messages. The first run is cold. */
+    static void logins(Harness harness) throws IOException {
+        HttpServer service = startService();
+        try {
+            Node node =
+                    harness.rotamq(
+                            "security.http.login.url=http://127.0.0.1:"
+                                    + service.getAddress().getPort());
+            harness.header(
+                    "Run",
+                    "Clients",
+                    "Seconds",
+                    "CPU µs per login",
+                    "Others' p99, ms",
+                    "Others' maximum, ms");
+            try (Probe publisher = Probe.connect(node.address(), "publisher", 0);
+                    Probe subscriber = Probe.connect(node.address(), "subscriber", 0)) {
+                subscriber.subscribe(List.of("probe"));
+                subscriber.awaitRoute(publisher, "probe");
+                for (int run = 1; run <= harness.runs(); run++) {
+                    logInFleet(harness, node, run, publisher, subscriber);
+                }
+            }
+        } finally {
+            service.stop(0);
+        }
+    }
+
+    private static void logInFleet(
+            Harness harness, Node node, int run, Probe publisher, Probe subscriber)
+            throws IOException {
+        int clients = harness.scaled(10_000);
+        AtomicBoolean running = new AtomicBoolean(true);
+        CompletableFuture<List<Double>> latencies =
+                CompletableFuture.supplyAsync(
+                        () -> latencies(publisher, subscriber, running),
+                        Thread.ofPlatform().daemon()::start);
+        Sample fleet;
+        try {
+            fleet = harness.sample(node, "conn --concurrency 250 --connections " + clients);
+        } finally {
+            running.set(false);
+        }
+        List<Double> sorted = latencies.join().stream().sorted().toList();
+        harness.row(
+                run,
+                clients,
+                clients / fleet.rate(),
+                fleet.cpu(),
+                sorted.get(sorted.size() * 99 / 100),
+                sorted.getLast());
+    }
+
+    /** Milliseconds from each publish to its delivery. */
+    private static List<Double> latencies(
+            Probe publisher, Probe subscriber, AtomicBoolean running) {
+        List<Double> millis = new ArrayList<>();
+        try {
+            do {
+                long start = System.nanoTime();
+                String text = Long.toString(start);
+                publisher.publish("probe", text);
+                String received;
+                do {
+                    received = subscriber.receive(Wait.LIMIT);
+                } while (received != null && !received.equals(text));
+                millis.add((System.nanoTime() - start) / 1e6);
+                Wait.pause(PROBE_INTERVAL);
+            } while (running.get());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return millis;
+    }
+
+    private static HttpServer startService() throws IOException {
+        HttpServer service =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_024);
+        service.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        service.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.getRequestBody().readAllBytes();
+                        Wait.pause(HOOK_DELAY);
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        service.start();
+        return service;
+    }
+}

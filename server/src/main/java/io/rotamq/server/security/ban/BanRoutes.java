@@ -1,0 +1,230 @@
+package io.rotamq.server.security.ban;
+
+import io.rotamq.server.api.Answers;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.NodeQuery;
+import io.rotamq.server.api.Nodes;
+import io.rotamq.server.api.Route;
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.text.FileErrors;
+import io.rotamq.server.text.Tokens;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Lists, adds and lifts bans. A change goes to all nodes at once, and each node also fetches what
+ * it has missed from the others.
+ */
+public final class BanRoutes implements ApiModule {
+    private static final Logger LOG = LoggerFactory.getLogger(BanRoutes.class);
+    private static final String PATH = "/api/v1/bans";
+    private static final int MAX_VALUE = 512;
+    private static final int MAX_REASON = 200;
+    private static final long SYNC_SECONDS = 2;
+    private static final ValueType<Duration> DURATION =
+            NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(3_650));
+
+    private final Bans bans;
+    private final Runnable onChange;
+    private final NodeQuery<String, BanList> fetch;
+    private final NodeQuery<BanList, Boolean> store;
+    private final ScheduledExecutorService synchronizer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("rotamq-bans").daemon().factory());
+
+    record BanList(List<Ban> bans) {}
+
+    record Listed(List<ObjectNode> items, List<String> unreachable) {}
+
+    /** {@code onChange} disconnects the clients that are now banned. */
+    public BanRoutes(Bans bans, Nodes nodes, boolean clustered, Runnable onChange) {
+        this.bans = bans;
+        this.onChange = onChange;
+        this.fetch =
+                nodes.register(
+                        "bans",
+                        String.class,
+                        BanList.class,
+                        known -> new BanList(known.equals(digest()) ? List.of() : bans.all()));
+        this.store =
+                nodes.register(
+                        "store-bans",
+                        BanList.class,
+                        Boolean.class,
+                        changes -> apply(changes.bans()));
+        if (clustered) {
+            var _ =
+                    synchronizer.scheduleWithFixedDelay(
+                            this::synchronizeQuietly, 0, SYNC_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.get(PATH, _ -> list()),
+                Route.post(PATH, this::add),
+                Route.delete(PATH, this::lift));
+    }
+
+    @Override
+    public String openApi() {
+        return "/openapi/bans.yaml";
+    }
+
+    @Override
+    public void close() {
+        synchronizer.shutdownNow();
+    }
+
+    private Listed list() throws ApiException {
+        List<String> unreachable = synchronize();
+        return new Listed(
+                bans.all().reversed().stream()
+                        .filter(Bans::isInForce)
+                        .map(BanRoutes::view)
+                        .toList(),
+                unreachable);
+    }
+
+    private ObjectNode add(ApiRequest request) throws ApiException, IOException {
+        Map<String, String> fields = request.fields("kind", "value", "duration", "reason");
+        String kind = kind(fields.getOrDefault("kind", ""));
+        String value = value(kind, fields.getOrDefault("value", ""));
+        String reason = fields.getOrDefault("reason", "");
+        if (reason.length() > MAX_REASON) {
+            throw ApiRequest.invalid("reason", reason, "up to " + MAX_REASON + " characters");
+        }
+        long until = until(fields.getOrDefault("duration", ""));
+        synchronize();
+        if (bans.all().stream()
+                        .filter(
+                                ban ->
+                                        Bans.isInForce(ban)
+                                                && !ban.key().equals(Ban.key(kind, value)))
+                        .count()
+                >= Bans.LIMIT) {
+            throw new ApiException(409, Bans.LIMIT + " bans are in force: lift one first");
+        }
+        Ban ban = new Ban(kind, value, reason, changeTime(kind, value), until);
+        return view(ban)
+                .putPOJO("unreachable", store.askAll(new BanList(List.of(ban))).unreachable());
+    }
+
+    private ObjectNode lift(ApiRequest request) throws ApiException {
+        String kind = kind(request.required("kind"));
+        String value = value(kind, request.required("value"));
+        synchronize();
+        Ban ban = bans.find(kind, value);
+        if (ban == null || !Bans.isInForce(ban)) {
+            throw new ApiException(
+                    404, "the " + kind + " \"" + Tokens.abbreviate(value) + "\" is not banned");
+        }
+        Ban lifted = new Ban(kind, value, "", changeTime(kind, value), 0);
+        return view(ban)
+                .putPOJO("unreachable", store.askAll(new BanList(List.of(lifted))).unreachable());
+    }
+
+    /** Later than the previous change, even if another node's clock is ahead. */
+    private long changeTime(String kind, String value) {
+        Ban previous = bans.find(kind, value);
+        return Math.max(
+                System.currentTimeMillis(), previous == null ? 0 : previous.changedAt() + 1);
+    }
+
+    private boolean apply(List<Ban> changes) throws ApiException {
+        if (!changes.isEmpty() && bans.merge(changes)) {
+            onChange.run();
+        }
+        try {
+            bans.save();
+            return true;
+        } catch (IOException e) {
+            throw ApiException.unavailable(
+                    "the change applies, but would not survive a restart: "
+                            + FileErrors.describe(e));
+        }
+    }
+
+    /** Takes what other nodes know; returns those that did not answer. */
+    private List<String> synchronize() throws ApiException {
+        Answers<BanList> answers = fetch.askAll(digest());
+        apply(answers.byNode().values().stream().flatMap(list -> list.bans().stream()).toList());
+        return answers.unreachable();
+    }
+
+    private void synchronizeQuietly() {
+        try {
+            synchronize();
+        } catch (ApiException | RuntimeException e) { // it would cancel the schedule
+            LOG.warn("Fetching the bans of other nodes failed: {}", e.getMessage());
+        }
+    }
+
+    private String digest() {
+        return UUID.nameUUIDFromBytes(bans.all().toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    private static String kind(String text) throws ApiException {
+        return Ban.KINDS.stream()
+                .filter(kind -> Tokens.fold(kind).equals(Tokens.fold(text)))
+                .findFirst()
+                .orElseThrow(() -> ApiRequest.invalid("kind", text, String.join(", ", Ban.KINDS)));
+    }
+
+    private static String value(String kind, String text) throws ApiException {
+        if (text.isEmpty() || text.length() > MAX_VALUE) {
+            throw ApiRequest.invalid("value", text, "1 to " + MAX_VALUE + " characters");
+        }
+        if (!kind.equals(Ban.ADDRESS)) {
+            return text;
+        }
+        AddressRange range = AddressRange.parse(text);
+        if (range == null) {
+            throw ApiRequest.invalid(
+                    "value", text, "an IP address without a port, or a range such as 10.1.0.0/16");
+        }
+        return range.toString();
+    }
+
+    private static long until(String duration) throws ApiException {
+        try {
+            return duration.isBlank()
+                    ? Ban.FOREVER
+                    : System.currentTimeMillis() + DURATION.parse(duration, Path.of("")).toMillis();
+        } catch (ValueType.InvalidValue e) {
+            throw ApiRequest.invalid("duration", duration, DURATION.allowed());
+        }
+    }
+
+    private static ObjectNode view(Ban ban) {
+        return ApiJson.MAPPER
+                .createObjectNode()
+                .put("kind", ban.kind())
+                .put("value", ban.value())
+                .put("reason", ban.reason())
+                .put("created-at", Instant.ofEpochMilli(ban.changedAt()).toString())
+                .put(
+                        "until",
+                        ban.until() == Ban.FOREVER
+                                ? null
+                                : Instant.ofEpochMilli(ban.until()).toString());
+    }
+}

@@ -1,0 +1,67 @@
+paths:
+  /api/v1/bans:
+    get:
+      operationId: listBans
+      summary: List the bans in force, newest first
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, unreachable]
+                properties:
+                  items: {type: array, items: {$ref: "#/components/schemas/Ban"}}
+                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+    post:
+      operationId: addBan
+      summary: Ban a client identifier, user or address on all nodes, and disconnect its clients
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [kind, value]
+              properties:
+                kind: {$ref: "#/components/schemas/BanKind"}
+                value: {type: string, description: An address may be a range in CIDR notation}
+                duration: {type: string, description: "Such as 1h; without it, until the ban is lifted"}
+                reason: {type: string}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BanChange"}
+    delete:
+      operationId: liftBan
+      summary: Lift a ban on all nodes
+      parameters:
+        - {name: kind, in: query, required: true, schema: {$ref: "#/components/schemas/BanKind"}}
+        - {name: value, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BanChange"}
+components:
+  schemas:
+    BanKind: {type: string, enum: [client-id, user, address]}
+    Ban:
+      type: object
+      required: [kind, value, reason, created-at, until]
+      properties:
+        kind: {$ref: "#/components/schemas/BanKind"}
+        value: {type: string}
+        reason: {type: string}
+        created-at: {type: string, format: date-time}
+        until: {type: [string, "null"], format: date-time}
+    BanChange:
+      allOf: [{$ref: "#/components/schemas/Ban"}]
+      type: object
+      required: [unreachable]
+      properties:
+        unreachable: {$ref: "#/components/schemas/Unreachable"}

@@ -1,0 +1,146 @@
+package io.rotamq.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rotamq.core.client.Rate;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Times here are lower bounds, which a slow machine cannot break. */
+@Timeout(120)
+class RateLimitTest {
+    @TempDir static Path directory;
+    @AutoClose private static ConfiguredBroker broker;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new ConfiguredBroker(directory, "storage.enabled: false");
+    }
+
+    private static RawClient client(String user) {
+        return broker.client(ConnectPacket.v5(user).credentials(user, "x"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"messages: 100/s", "bytes: 300/s"})
+    void aClientOverItsRateIsSlowedAndLosesNothingThoughItCloses(String limit) throws Exception {
+        broker.reload("limits.rate." + limit);
+        RawClient reader = client("reader");
+        reader.subscribe("t", 0);
+        RawClient writer = client("writer");
+        List<String> numbers = IntStream.range(100, 300).mapToObj(String::valueOf).toList();
+        long begun = System.nanoTime();
+
+        numbers.forEach(number -> writer.send(PublishPacket.of("t", number)));
+        writer.send("e0 00").finishSending();
+
+        assertThat(reader.receive(200)).extracting(Received::text).isEqualTo(numbers);
+        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                .isGreaterThan(Duration.ofMillis(950));
+    }
+
+    @Test
+    void aSlowedClientIsLoggedAndShownUntilAReloadFreesIt() throws Exception {
+        broker.reload("limits.rate: {messages: 1/h, users: [{user: 'backend-*', messages: off}]}");
+        RawClient backend = client("backend-1");
+        backend.subscribe("t", 0);
+        RawClient runaway = client("runaway");
+        try (CapturedLog log = new CapturedLog()) {
+            IntStream.range(0, 5).forEach(i -> runaway.send(PublishPacket.of("t", "x")));
+            log.awaitLine("client_rate_limited", "runaway", "over its message rate");
+        }
+        backend.receive(2);
+        IntStream.range(0, 5).forEach(i -> backend.publish("other", "", 1));
+
+        assertThat(broker.json("clients list --state rate-limited").findValuesAsString("client-id"))
+                .containsExactly("runaway");
+        assertThat(broker.json("clients show runaway").at("/traffic/messages-received").asInt())
+                .isEqualTo(2);
+        broker.reload("log.level: info");
+        assertThat(backend.receive(3)).hasSize(3);
+    }
+
+    @Test
+    void waitingDoesNotCountAgainstTheKeepAlive() throws Exception {
+        broker.reload("limits.rate.bytes: 100/s");
+        RawClient client = broker.client(ConnectPacket.v5("patient").keepAlive(1));
+
+        client.send(PublishPacket.of("t", "x".repeat(300)));
+
+        assertThat(client.ping().isOpen()).isTrue();
+    }
+
+    @Test
+    void settlementsAreNotLimited() throws Exception {
+        broker.reload("limits.rate.messages: 1/h");
+        RawClient worker = client("worker");
+
+        IntStream.range(0, 5)
+                .forEach(i -> worker.send(PublishPacket.of("$SYS/settle/" + i, "done")));
+
+        assertThat(worker.ping().isOpen()).isTrue();
+    }
+
+    @Test
+    void newConnectionsOverTheRateWaitAndAllGetIn(@TempDir Path other) throws Exception {
+        try (ConfiguredBroker slow =
+                new ConfiguredBroker(
+                        other, "storage.enabled: false\nlimits.rate.connections: 20/s")) {
+            long begun = System.nanoTime();
+            List<RawClient> clients =
+                    IntStream.range(0, 42)
+                            .mapToObj(i -> slow.open().send(ConnectPacket.v5("c" + i)))
+                            .toList();
+
+            assertThat(clients).allMatch(client -> client.read().code() == 0);
+            assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                    .isGreaterThan(Duration.ofMillis(950));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "100/s|100|1000",
+                "1,000 / sec|1000|1000",
+                "5/10s|5|10000",
+                "60/min|60|60000",
+                "1e3/1h|1000|3600000"
+            })
+    void readsTheUsualSpellingsOfARate(String text, long amount, long millis, @TempDir Path other)
+            throws Exception {
+        assertThat(
+                        ConfiguredBroker.configuration(other, "limits.rate.messages: " + text)
+                                .security()
+                                .rates()
+                                .defaults()
+                                .messages())
+                .isEqualTo(new Rate(amount, millis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"100", "0/s", "-1/s", "100/", "100/fortnight", "1/2/s", "1MB/s"})
+    void refusesWhatIsNoRate(String text, @TempDir Path other) {
+        assertThatThrownBy(
+                        () ->
+                                ConfiguredBroker.configuration(
+                                        other, "limits.rate.messages: " + text))
+                .hasMessageContainingAll("limits.rate.messages", "100/s");
+    }
+}
