@@ -62,7 +62,7 @@ groups:
         annotations:
           summary: Group $share/{{ $labels.share }}/{{ $labels.filter }} has {{ $value }} dead letters to redrive or discard.
       - alert: RotaMQGroupDiskHigh
-        expr: max by (job, share, filter) (rotamq_share_group_disk_bytes / (rotamq_share_group_disk_quota_bytes > 0)) > 0.8
+        expr: max by (job, share, filter) (rotamq_share_group_backlog_bytes / (rotamq_share_group_disk_quota_bytes > 0)) > 0.8
         for: 5m
         labels: {severity: critical}
         annotations:

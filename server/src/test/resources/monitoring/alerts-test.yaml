@@ -69,9 +69,9 @@ tests:
       - {series: 'rotamq_share_group_info{job="mqtt", share="d", filter="t", stream="s"}', values: 1x10}
       - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="p", filter="t"}', values: 360x10}
       - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="d", filter="t"}', values: 360x10}
-      - {series: 'rotamq_share_group_disk_bytes{job="mqtt", share="p", filter="t"}', values: 90x10}
+      - {series: 'rotamq_share_group_backlog_bytes{job="mqtt", share="p", filter="t"}', values: 90x10}
       - {series: 'rotamq_share_group_disk_quota_bytes{job="mqtt", share="p", filter="t"}', values: 100x10}
-      - {series: 'rotamq_share_group_disk_bytes{job="mqtt", share="d", filter="t"}', values: 1x10}
+      - {series: 'rotamq_share_group_backlog_bytes{job="mqtt", share="d", filter="t"}', values: 1x10}
       - {series: 'rotamq_share_group_disk_quota_bytes{job="mqtt", share="d", filter="t"}', values: 0x10}
     alert_rule_test:
       - eval_time: 8m

@@ -53,11 +53,11 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
                 .reduce(GroupFigures.NONE, GroupFigures::plus);
     }
 
-    /** The largest fraction of its disk quota that a node's part of the backlog uses. */
+    /** The largest fraction of its disk quota that a node's part of the backlog uses, in memory and on disk. */
     double diskUsed(GroupName name) {
-        return parts(answer -> answer.path(name.toString()).at("/summary/disk"))
-                .filter(disk -> disk.path("quota").asLong(0) > 0)
-                .mapToDouble(disk -> disk.path("bytes").asDouble(0) / disk.path("quota").asDouble())
+        return parts(answer -> answer.path(name.toString()).path("summary"))
+                .filter(part -> part.at("/disk/quota").asLong(0) > 0)
+                .mapToDouble(part -> part.at("/waiting/bytes").asDouble(0) / part.at("/disk/quota").asDouble())
                 .max()
                 .orElse(0);
     }

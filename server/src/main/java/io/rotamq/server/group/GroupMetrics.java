@@ -135,7 +135,7 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge(
                 "disk_bytes", "Bytes of the backlog that have been moved to disk", usage.bytes());
         series.gauge(
-                "disk_quota_bytes", "Bytes that the backlog may have on disk now", usage.quota());
+                "disk_quota_bytes", "Bytes that the whole backlog may have now; 0 unless it uses the disk", usage.quota());
     }
 
     private static void scale(Series series, GroupState state) {

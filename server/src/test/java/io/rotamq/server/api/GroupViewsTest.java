@@ -144,13 +144,13 @@ class GroupViewsTest {
                         "storage.enabled=true",
                         "node.data=" + data,
                         "limits.memory=16MiB",
-                        "storage.queues.max-bytes=32MiB")) {
+                        "storage.queues.max-bytes=8MiB")) {
             TestGroup group = new TestGroup(small, "plain", "random");
             group.offlineWorker();
             RawClient publisher = small.client("publisher");
 
             for (int i = 0;
-                    i < 500 && group.problems().stream().noneMatch("disk_quota"::equals);
+                    i < 150 && group.problems().stream().noneMatch("disk_quota"::equals);
                     i++) {
                 publisher.publish(group.name + "/1", "x".repeat(64 << 10), 1);
             }
@@ -161,7 +161,7 @@ class GroupViewsTest {
             assertThat(Double.parseDouble(group.metric("disk_bytes")))
                     .isBetween(2e6, Double.parseDouble(group.metric("disk_quota_bytes")));
             assertThat(small.send("GET", "/metrics", "").body())
-                    .contains("rotamq_queue_disk_limit_bytes 3.3554432E7");
+                    .contains("rotamq_queue_disk_limit_bytes 8388608.0");
         }
     }
 

@@ -176,7 +176,7 @@ final class GroupTables {
         if (disk.path("messages").asLong(0) > 0) {
             facts.add(
                     "on disk",
-                    "%s messages, %s of %s bytes"
+                    "%s messages, %s bytes; the quota is %s bytes"
                             .formatted(
                                     text(disk, "messages"),
                                     text(disk, "bytes"),
