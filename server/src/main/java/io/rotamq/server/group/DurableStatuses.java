@@ -3,7 +3,6 @@ package io.rotamq.server.group;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.server.api.resource.GroupName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,6 @@ import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.config.lint.Problem;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.rotamq.server.group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.resource.GroupName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,11 +52,17 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
                 .reduce(GroupFigures.NONE, GroupFigures::plus);
     }
 
-    /** The largest fraction of its disk quota that a node's part of the backlog uses, in memory and on disk. */
+    /**
+     * The largest fraction of its disk quota that a node's part of the backlog uses, in memory and
+     * on disk.
+     */
     double diskUsed(GroupName name) {
         return parts(answer -> answer.path(name.toString()).path("summary"))
                 .filter(part -> part.at("/disk/quota").asLong(0) > 0)
-                .mapToDouble(part -> part.at("/waiting/bytes").asDouble(0) / part.at("/disk/quota").asDouble())
+                .mapToDouble(
+                        part ->
+                                part.at("/waiting/bytes").asDouble(0)
+                                        / part.at("/disk/quota").asDouble())
                 .max()
                 .orElse(0);
     }

@@ -7,7 +7,6 @@ import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Tally;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
 import io.rotamq.server.metrics.MetricsSink;
@@ -135,7 +134,9 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge(
                 "disk_bytes", "Bytes of the backlog that have been moved to disk", usage.bytes());
         series.gauge(
-                "disk_quota_bytes", "Bytes that the whole backlog may have now; 0 unless it uses the disk", usage.quota());
+                "disk_quota_bytes",
+                "Bytes that the whole backlog may have now; 0 unless it uses the disk",
+                usage.quota());
     }
 
     private static void scale(Series series, GroupState state) {

@@ -4,7 +4,6 @@ import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;

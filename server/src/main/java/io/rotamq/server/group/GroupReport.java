@@ -9,7 +9,6 @@ import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.stream.DeadLetterService;
 import io.rotamq.server.stream.StreamViews;

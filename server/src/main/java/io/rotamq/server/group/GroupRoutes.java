@@ -15,7 +15,6 @@ import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.stream.DeadLetterRequests;
 import io.rotamq.server.stream.StreamViews;

@@ -8,7 +8,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.sharing.SharingRules;

@@ -9,7 +9,6 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.api.resource.GroupName;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.node.ObjectNode;

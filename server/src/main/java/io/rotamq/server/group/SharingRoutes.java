@@ -6,7 +6,6 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.api.resource.GroupName;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.sharing.SharingRules;

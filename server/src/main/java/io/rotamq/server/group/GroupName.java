@@ -1,27 +1,29 @@
-package io.rotamq.server.api.resource;
+package io.rotamq.server.group;
 
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.resource.Refusals;
 import java.util.Objects;
 
 /** Identifies a share group, which need not exist. */
-public record GroupName(String share, String filter) {
-    public static GroupName of(Group group) {
+record GroupName(String share, String filter) {
+    static GroupName of(Group group) {
         return new GroupName(group.shareName(), group.filter().toString());
     }
 
-    public static GroupName of(SubscriptionFilter group) {
+    static GroupName of(SubscriptionFilter group) {
         return new GroupName(String.valueOf(group.shareName()), group.filter().toString());
     }
 
-    public static GroupName of(ApiRequest request) throws ApiException {
-        return new GroupName(share(request), parseFilter(request.required("filter")).toString());
+    static GroupName of(ApiRequest request) throws ApiException {
+        return new GroupName(
+                share(request), Refusals.parseFilter(request.required("filter")).toString());
     }
 
-    public static String share(ApiRequest request) throws ApiException {
+    static String share(ApiRequest request) throws ApiException {
         String share = request.required("share");
         if (!share.matches("[^/+#]+")) {
             throw ApiRequest.invalid(
@@ -30,16 +32,12 @@ public record GroupName(String share, String filter) {
         return share;
     }
 
-    public static TopicFilter parseFilter(String text) throws ApiException {
-        return Refusals.parseFilter(text);
-    }
-
-    public SubscriptionFilter subscription() {
+    SubscriptionFilter subscription() {
         return new SubscriptionFilter(share, Objects.requireNonNull(TopicFilter.parse(filter)));
     }
 
     /** As an argument of a command in a shell. */
-    public String argument() {
+    String argument() {
         return "'" + toString().replace("'", "'\\''") + "'";
     }
 
