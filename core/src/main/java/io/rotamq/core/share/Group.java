@@ -330,6 +330,24 @@ public final class Group implements LogSubject {
                 : null;
     }
 
+    /**
+     * Whether a member of a {@code key_shared} group is waiting for work. The backlog then belongs
+     * to other members' keys, and slowing the whole group's publishers would delay this one's too.
+     */
+    public boolean hasIdleKeyOwner() {
+        if (!policy.locksKeysLocally() || settings().delivery().paused()) {
+            return false;
+        }
+        Roster members = roster;
+        for (int i = 0; i < members.rotationSize(); i++) {
+            Member member = Member.of(members.inRotation(i));
+            if (member.room() > 0 && member.waitingQueues() == 0 && member.grant().qos() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Publishes the backlog's statistics; once a second on the owner shard while there is one. */
     void measureBacklog(long now) {
         BacklogQueue queue = backlog.oldest();

@@ -1,0 +1,52 @@
+package io.rotamq.contract;
+
+import java.util.Locale;
+
+/** A plain group's strategy, or a durable group's type. */
+enum GroupType {
+    PLAIN_ROUND_ROBIN_PER_GROUP,
+    PLAIN_KEY_SHARED,
+    PLAIN_FAILOVER,
+    PLAIN_EXCLUSIVE,
+    DURABLE_SHARED,
+    DURABLE_KEY_SHARED,
+    DURABLE_FAILOVER,
+    DURABLE_EXCLUSIVE,
+    // The rest differ from the first only in the choice of a member, and run in the full check.
+    PLAIN_ROUND_ROBIN,
+    PLAIN_RANDOM,
+    PLAIN_LOCAL,
+    PLAIN_LEAST_INFLIGHT,
+    PLAIN_STICKY,
+    PLAIN_HASH_CLIENTID,
+    PLAIN_HASH_TOPIC;
+
+    boolean isInThisRun() {
+        return Boolean.getBoolean("rotamq.full") || compareTo(DURABLE_EXCLUSIVE) <= 0;
+    }
+
+    boolean isDurable() {
+        return name().startsWith("DURABLE_");
+    }
+
+    /** The value of {@code strategy} or {@code type}. */
+    String strategy() {
+        return name().substring(name().indexOf('_') + 1).toLowerCase(Locale.ROOT);
+    }
+
+    boolean isKeyShared() {
+        return strategy().equals("key_shared");
+    }
+
+    boolean allowsSeveralMembers() {
+        return !strategy().equals("exclusive");
+    }
+
+    /** Whether one publisher's jobs for other keys may overtake a job that keeps failing. */
+    boolean letsOthersOvertake() {
+        return switch (strategy()) {
+            case "failover", "exclusive", "sticky", "hash_clientid", "hash_topic" -> false;
+            default -> true;
+        };
+    }
+}

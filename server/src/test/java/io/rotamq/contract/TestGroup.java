@@ -1,0 +1,281 @@
+package io.rotamq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.Outgoing;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A group of one type with a name of its own. Only its creation depends on its kind. Jobs are
+ * published on the first node and worked on at the others; a job's payload is its key.
+ */
+final class TestGroup implements AutoCloseable {
+    private static final AtomicInteger NAMES = new AtomicInteger();
+    private static final int BATCH = 100;
+
+    final Deployment brokers;
+    final GroupType type;
+    final String name = "g" + NAMES.incrementAndGet();
+
+    private final Queue<Runnable> cleanUp = new ConcurrentLinkedQueue<>();
+    private @Nullable RawClient deadLetters;
+
+    TestGroup(Deployment brokers, GroupType type) {
+        this.brokers = brokers;
+        this.type = type;
+    }
+
+    static ConditionFactory await() {
+        return Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
+                .atMost(RawClient.PATIENCE.multipliedBy(3));
+    }
+
+    static List<String> jobs(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    String subscription() {
+        return "$share/" + name + "/" + name + "/#";
+    }
+
+    /** Declares the group with a dead-letter topic and these options, as names and values. */
+    void create(Object... options) {
+        Map<String, Object> group = map(options);
+        group.putAll(
+                Map.of("share", name, "filter", name + "/#", "dead-letter-topic", "dead/" + name));
+        if (type.isDurable()) {
+            group.put("type", type.strategy());
+            brokers.call(
+                    0,
+                    "POST",
+                    "/api/v1/streams",
+                    Map.of(
+                            "name",
+                            name,
+                            "topics",
+                            List.of(name + "/#"),
+                            "key",
+                            "topic",
+                            "subscriptions",
+                            List.of(group)));
+        } else {
+            group.putAll(Map.of("strategy", type.strategy(), "key", "topic"));
+            brokers.call(0, "PUT", "/sharing/rules", group);
+        }
+        String declared = type.isDurable() ? "/api/v1/streams/" + name : "/sharing/rules";
+        for (int i = 0; i < brokers.size(); i++) {
+            int node = i;
+            await().until(
+                            () ->
+                                    brokers.send(node, "GET", declared, null)
+                                            .body()
+                                            .contains("\"" + name + "/#\""));
+        }
+    }
+
+    private static Map<String, Object> map(Object... namesAndValues) {
+        Map<String, Object> map = new HashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            map.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return map;
+    }
+
+    /** The group as an operator sees it. */
+    JsonNode view() {
+        return brokers.call(0, "GET", "/api/v1/group?share=" + name, null);
+    }
+
+    void change(Object... options) {
+        brokers.call(0, "PATCH", "/api/v1/group?share=" + name, map(options));
+    }
+
+    /** Pauses or resumes it, and waits until every node knows. */
+    void paused(boolean paused) {
+        brokers.call(
+                0,
+                "POST",
+                "/api/v1/group/" + (paused ? "pause" : "resume") + "?share=" + name,
+                Map.of());
+        awaitOnEveryNode(
+                "/api/v1/group?share=" + name, view -> view.path("paused").asBoolean() == paused);
+    }
+
+    private void awaitOnEveryNode(String path, Predicate<JsonNode> condition) {
+        for (int i = 0; i < brokers.size(); i++) {
+            int node = i;
+            await().untilAsserted(
+                            () -> {
+                                JsonNode view = brokers.call(node, "GET", path, null);
+                                assertThat(condition.test(view))
+                                        .as("node %s shows %s", node, view)
+                                        .isTrue();
+                            });
+        }
+    }
+
+    /** Waits until nothing is queued, delayed or in flight. */
+    void awaitFinished() {
+        await().untilAsserted(
+                        () -> {
+                            JsonNode view = view();
+                            assertThat(
+                                            view.at("/waiting/messages").asLong()
+                                                    + view.path("in-flight").asLong())
+                                    .as("unfinished jobs of %s", view)
+                                    .isZero();
+                        });
+    }
+
+    /** An MQTT 5 client with a persistent session, which keeps a plain group alive. */
+    static ConnectPacket persistent() {
+        return ConnectPacket.v5(Fresh.id()).resume().lasting(3_600);
+    }
+
+    RawClient client(int node, ConnectPacket connect) {
+        RawClient client = brokers.node(node).client(connect);
+        cleanUp.add(client::close);
+        return client;
+    }
+
+    /** A member that does only what the test says, once every node knows it. */
+    RawClient member(int node, ConnectPacket connect, String... keyFilters) {
+        RawClient client = join(node, connect, keyFilters);
+        awaitMember(name, name + "/%23", connect.clientId());
+        return client;
+    }
+
+    private RawClient join(int node, ConnectPacket connect, String... keyFilters) {
+        RawClient client = brokers.node(node).open();
+        cleanUp.add(client::close);
+        if (!client.connect(connect).sessionPresent()) {
+            SubscribePacket subscribe = SubscribePacket.id(1).filter(subscription(), 1);
+            for (String keys : keyFilters) {
+                subscribe = subscribe.user("key-filter", name + "/" + keys);
+            }
+            client.subscribe(subscribe);
+        }
+        return client;
+    }
+
+    private void awaitMember(String share, String filter, String clientId) {
+        awaitOnEveryNode(
+                "/groups?share=" + share + "&filter=" + filter,
+                view ->
+                        view.path("members")
+                                .valueStream()
+                                .anyMatch(
+                                        member ->
+                                                member.path("client-id").asString().equals(clientId)
+                                                        && member.path("connected").asBoolean()));
+    }
+
+    Worker worker(Function<String, Worker.Answer> handler) {
+        return worker(1, persistent(), handler);
+    }
+
+    Worker worker(
+            int node,
+            ConnectPacket connect,
+            Function<String, Worker.Answer> handler,
+            String... keyFilters) {
+        Worker worker = new Worker(() -> join(node, connect, keyFilters), handler);
+        cleanUp.add(worker::close);
+        awaitMember(name, name + "/%23", connect.clientId());
+        return worker.start();
+    }
+
+    /** Publishes the jobs in order from a new client, and waits until each is accepted. */
+    void publish(List<String> jobs) {
+        RawClient publisher = client(0, ConnectPacket.v5(Fresh.id()));
+        for (int from = 0; from < jobs.size(); from += BATCH) {
+            List<Outgoing> batch = new ArrayList<>();
+            for (String job : jobs.subList(from, Math.min(from + BATCH, jobs.size()))) {
+                batch.add(PublishPacket.of(name + "/" + job, job).qos(1, batch.size() + 1));
+            }
+            publisher.send(batch.toArray(Outgoing[]::new));
+            batch.forEach(_ -> assertThat(publisher.expect(Type.PUBACK).code()).isZero());
+        }
+    }
+
+    void publish(String... jobs) {
+        publish(List.of(jobs));
+    }
+
+    /** Subscribes to the dead letters; before the first is due. */
+    void watchDeadLetters() {
+        ConnectPacket connect = ConnectPacket.v5(Fresh.id());
+        deadLetters = client(0, connect);
+        deadLetters.subscribe("$share/dead-" + name + "/dead/" + name, 1);
+        awaitMember("dead-" + name, "dead/" + name, connect.clientId());
+    }
+
+    /**
+     * Waits until the group is finished, and asserts its dead letters, each as "job reason
+     * attempts".
+     */
+    void assertDeadLetters(String... expected) {
+        RawClient reader = deadLetters;
+        assertThat(reader).as("dead letters are watched").isNotNull();
+        List<String> letters = new ArrayList<>();
+        while (letters.size() < expected.length) {
+            Received letter = reader.read(RawClient.PATIENCE.multipliedBy(3));
+            reader.acknowledge(letter);
+            letters.add(describe(letter));
+        }
+        awaitFinished();
+        Received more = reader.poll(Duration.ofMillis(300));
+        if (more != null) {
+            letters.add(describe(more));
+        }
+        assertThat(letters).as("dead letters").containsExactlyInAnyOrder(expected);
+    }
+
+    private String describe(Received letter) {
+        Map<String, String> properties = new HashMap<>();
+        letter.properties().users().forEach(pair -> properties.put(pair.name(), pair.value()));
+        assertThat(properties)
+                .containsEntry("dead-letter-subscription", subscription())
+                .containsEntry("original-topic", name + "/" + letter.text());
+        return letter.text()
+                + " "
+                + properties.get("dead-letter-reason")
+                + " "
+                + properties.get("dead-letter-attempts");
+    }
+
+    @Override
+    public void close() {
+        // Workers were added after their first connection, and must not reconnect.
+        List.copyOf(cleanUp).reversed().forEach(Runnable::run);
+    }
+
+    @Override
+    public String toString() {
+        return type + ", " + brokers;
+    }
+}
