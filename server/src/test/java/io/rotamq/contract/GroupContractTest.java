@@ -44,7 +44,7 @@ class GroupContractTest extends GroupCases {
     List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() {
         return forAll(
                 group -> {
-                    group.create("ack-timeout", "3s", "max-attempts", 1, "max-inflight", 100);
+                    group.create("ack-timeout", "3s", "max-attempts", 1);
                     group.watchDeadLetters();
                     Worker worker =
                             group.worker(
@@ -123,7 +123,7 @@ class GroupContractTest extends GroupCases {
         return forEach(
                 GroupType::letsOthersOvertake,
                 group -> {
-                    group.create("ack-timeout", "1s");
+                    group.create("ack-timeout", "1s", "max-inflight", 32);
                     Worker worker =
                             group.worker(
                                     1,
@@ -210,14 +210,14 @@ class GroupContractTest extends GroupCases {
                 group -> {
                     group.create("max-inflight", 3);
                     RawClient member =
-                            group.member(1, persistent().with(Property.RECEIVE_MAXIMUM, 60));
-                    group.publish(jobs("job", 100));
+                            group.member(1, persistent().with(Property.RECEIVE_MAXIMUM, 160));
+                    group.publish(jobs("job", 200));
                     List<Received> held = takeExactly(member, 3);
                     member.acknowledge(held.removeFirst());
                     held.addAll(takeExactly(member, 1));
 
-                    group.change("max-inflight", 50);
-                    held.addAll(takeExactly(member, 47));
+                    group.change("max-inflight", 150);
+                    held.addAll(takeExactly(member, 147));
 
                     group.change("max-inflight", 1_000);
                     held.addAll(takeExactly(member, 10));
