@@ -273,6 +273,26 @@ class GroupContractTest extends GroupCases {
     }
 
     @TestFactory
+    List<DynamicTest> attemptsAddUpOverMembersAndNodes() {
+        return forEach(
+                GroupType::allowsSeveralMembers,
+                group -> {
+                    group.create("max-attempts", 3);
+                    group.watchDeadLetters();
+                    group.member(0, persistent()).leave();
+                    group.publish("job");
+
+                    for (int node = 0; node < 3; node++) {
+                        RawClient member = group.member(node, ConnectPacket.v5(Fresh.id()));
+                        assertThat(member.delivery().text()).isEqualTo("job");
+                        member.reset();
+                    }
+
+                    group.assertDeadLetters("job disconnected 3");
+                });
+    }
+
+    @TestFactory
     List<DynamicTest> aPauseKeepsNewJobsAndLetsRunningOnesFinish() {
         return forAll(
                 group -> {

@@ -51,7 +51,7 @@ final class TestGroup implements AutoCloseable {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
-                .atMost(RawClient.PATIENCE.multipliedBy(3));
+                .atMost(RawClient.PATIENCE.multipliedBy(2));
     }
 
     static List<String> jobs(String prefix, int count) {
@@ -107,7 +107,8 @@ final class TestGroup implements AutoCloseable {
 
     /** The group as an operator sees it. */
     JsonNode view() {
-        return brokers.call(0, "GET", "/api/v1/group?share=" + name, null);
+        return brokers.call(
+                0, "GET", "/api/v1/group?share=" + name + "&filter=" + name + "/%23", null);
     }
 
     void change(Object... options) {
@@ -243,7 +244,7 @@ final class TestGroup implements AutoCloseable {
         assertThat(reader).as("dead letters are watched").isNotNull();
         List<String> letters = new ArrayList<>();
         while (letters.size() < expected.length) {
-            Received letter = reader.read(RawClient.PATIENCE.multipliedBy(3));
+            Received letter = reader.read(RawClient.PATIENCE.multipliedBy(2));
             reader.acknowledge(letter);
             letters.add(describe(letter));
         }

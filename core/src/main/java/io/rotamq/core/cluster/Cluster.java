@@ -83,6 +83,7 @@ public final class Cluster {
         this.watcher = new RegistryWatcher(this, index, announcer);
         this.replicated = new ReplicatedNodes(this, node, peers, announcer);
         node.routes().keyOwnerResolver(this::manageKeyQueues);
+        AttemptAnnouncer.connect(channels, peers, node.routes().failures());
         this.retained = new RetainedReplication(node.retained(), ports.link(), new RetainedHost());
     }
 

@@ -2,12 +2,13 @@ package io.rotamq.core.retry;
 
 import io.rotamq.core.strategy.Message;
 import java.util.LinkedHashMap;
+import java.util.function.Consumer;
 
 /**
- * How often messages went unacknowledged on this node. Kept apart from the messages, so that a
- * successful delivery costs nothing and a message that returns from another node is recognised.
- * Bounded: the entry that failed least recently is forgotten. Shared by all shards, and locked only
- * when a connection ends or a delivery is rejected.
+ * How often messages went unacknowledged. Kept apart from the messages, so that a successful
+ * delivery costs nothing and a message that returns from another node is recognised. Bounded: the
+ * entry that failed least recently is forgotten. Shared by all shards, and locked only when a
+ * connection ends or a delivery is rejected.
  */
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;
@@ -18,6 +19,9 @@ public final class FailureCounts {
      */
     private record Key(int subscription, long message, int publisher) {}
 
+    /** A message's failed attempts in one group, in terms that every node shares. Internal. */
+    public record Attempts(int subscription, long identity, int publisher, int failures) {}
+
     private static final class Counts {
         int unacknowledged;
         int failures;
@@ -25,17 +29,38 @@ public final class FailureCounts {
 
     private final LinkedHashMap<Key, Counts> counts = new LinkedHashMap<>(16, 0.75f, true);
     private volatile boolean stopped;
+    private volatile Consumer<Attempts> listener = _ -> {};
 
     /** The message was in flight when a connection ended; returns how often that happened. */
     public synchronized int countUnacknowledged(String subscription, Message message) {
-        return ++countsOf(subscription, message).unacknowledged;
+        return ++countsOf(key(subscription, message)).unacknowledged;
     }
 
     /**
      * The message was rejected, or is the likeliest cause of a connection's end; returns how often.
      */
-    public synchronized int countFailure(String subscription, Message message) {
-        return ++countsOf(subscription, message).failures;
+    public int countFailure(String subscription, Message message) {
+        Key key = key(subscription, message);
+        int failures;
+        synchronized (this) {
+            failures = ++countsOf(key).failures;
+        }
+        if (message.identity() != 0) {
+            listener.accept(
+                    new Attempts(key.subscription(), key.message(), key.publisher(), failures));
+        }
+        return failures;
+    }
+
+    /** Sets who is told of each failure in a cluster, on the shard that counted it. */
+    public void onFailure(Consumer<Attempts> action) {
+        listener = action;
+    }
+
+    /** Adopts another node's count, unless this one's is higher. Any thread. */
+    public synchronized void merge(Attempts other) {
+        Counts own = countsOf(new Key(other.subscription(), other.identity(), other.publisher()));
+        own.failures = Math.max(own.failures, other.failures());
     }
 
     /** The node is shutting down: connections that end from now on are no message's fault. */
@@ -47,12 +72,15 @@ public final class FailureCounts {
         return stopped;
     }
 
-    private Counts countsOf(String subscription, Message message) {
+    private static Key key(String subscription, Message message) {
+        long id = message.identity() == 0 ? message.arrival() : message.identity();
+        return new Key(subscription.hashCode(), id, message.publisher().clientId().hashCode());
+    }
+
+    private Counts countsOf(Key key) {
         if (counts.size() > CAPACITY) {
             counts.pollFirstEntry();
         }
-        long id = message.identity() == 0 ? message.arrival() : message.identity();
-        Key key = new Key(subscription.hashCode(), id, message.publisher().clientId().hashCode());
         return counts.computeIfAbsent(key, _ -> new Counts());
     }
 }

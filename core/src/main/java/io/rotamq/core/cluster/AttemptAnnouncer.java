@@ -1,0 +1,58 @@
+package io.rotamq.core.cluster;
+
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.membership.Peers;
+import io.rotamq.core.link.Channels;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.retry.FailureCounts;
+import io.rotamq.core.retry.FailureCounts.Attempts;
+import java.nio.ByteBuffer;
+
+/**
+ * Tells the other nodes of each failed attempt in a plain group, so that {@code max-attempts} holds
+ * for a message that fails on several nodes. The count is sent before the message can be forwarded;
+ * one that is lost only allows another attempt. Any thread.
+ */
+final class AttemptAnnouncer implements Channels.Listener {
+    private static final int SIZE = 3 * Integer.BYTES + Long.BYTES;
+
+    private final Channels channels;
+    private final Peers peers;
+    private final FailureCounts counts;
+
+    private AttemptAnnouncer(Channels channels, Peers peers, FailureCounts counts) {
+        this.channels = channels;
+        this.peers = peers;
+        this.counts = counts;
+    }
+
+    static void connect(Channels channels, Peers peers, FailureCounts counts) {
+        AttemptAnnouncer announcer = new AttemptAnnouncer(channels, peers, counts);
+        channels.listen(Channels.ATTEMPTS, announcer);
+        counts.onFailure(announcer::announce);
+    }
+
+    private void announce(Attempts attempts) {
+        byte[] body =
+                ByteBuffer.allocate(SIZE)
+                        .putInt(attempts.subscription())
+                        .putLong(attempts.identity())
+                        .putInt(attempts.publisher())
+                        .putInt(attempts.failures())
+                        .array();
+        for (Peer peer : peers.all()) {
+            NodeRecord record = peer.record();
+            if (record != null && record.featureLevel() >= 1 && peer.isReachable()) {
+                channels.send(peer.name(), Channels.ATTEMPTS, body);
+            }
+        }
+    }
+
+    @Override
+    public void received(String node, byte[] body) {
+        if (body.length >= SIZE) {
+            ByteBuffer in = ByteBuffer.wrap(body);
+            counts.merge(new Attempts(in.getInt(), in.getLong(), in.getInt(), in.getInt()));
+        }
+    }
+}
