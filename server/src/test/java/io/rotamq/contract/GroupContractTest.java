@@ -55,7 +55,7 @@ class GroupContractTest extends GroupCases {
 
                     group.publish(jobs("job", 100));
 
-                    await().until(() -> worker.done().size() >= 100);
+                    await().untilAsserted(() -> assertThat(worker.done()).hasSizeGreaterThanOrEqualTo(100));
                     group.assertDeadLetters();
                     assertThat(worker.delivered())
                             .containsExactlyInAnyOrderElementsOf(jobs("job", 100));
@@ -114,7 +114,10 @@ class GroupContractTest extends GroupCases {
                     member.acknowledge(job);
 
                     group.assertDeadLetters();
-                    assertThat(group.view().path("acknowledged").asLong()).isOne();
+                    await().untilAsserted(
+                                    () ->
+                                            assertThat(group.view().path("acknowledged").asLong())
+                                                    .isOne());
                 });
     }
 

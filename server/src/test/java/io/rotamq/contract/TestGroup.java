@@ -107,8 +107,7 @@ final class TestGroup implements AutoCloseable {
 
     /** The group as an operator sees it. */
     JsonNode view() {
-        return brokers.call(
-                0, "GET", "/api/v1/group?share=" + name + "&filter=" + name + "/%23", null);
+        return brokers.call(0, "GET", "/api/v1/group?share=" + name, null);
     }
 
     void change(Object... options) {

@@ -1,7 +1,7 @@
 package io.rotamq.contract;
 
-import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Await;
+import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.Type;
@@ -40,6 +40,8 @@ final class Worker implements AutoCloseable {
         this.handler = handler;
         this.client = connect.get();
     }
+
+    
 
     Worker start() {
         Thread.ofVirtual().start(this::run);

@@ -13,6 +13,7 @@ import io.rotamq.bench.table.stream.ReplicatedFleetTable;
 import io.rotamq.bench.table.stream.ReplicatedStreamsTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
+import io.rotamq.bench.table.stream.SlowMemberTable;
 import io.rotamq.bench.table.stream.StreamsTable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,6 +37,7 @@ final class Tables implements Iterable<String> {
         tables.put("paging", new PagingTable());
         tables.put("streams", new StreamsTable());
         tables.put("backlog", new BacklogTable());
+        tables.put("slow-member", new SlowMemberTable());
         tables.put("settlement", new SettlementTable());
         tables.put("runner", new RunnerTable());
         tables.put("cluster", new ClusterTable());

@@ -158,7 +158,11 @@ public record GroupSnapshot(
         Candidate active = hasOneActiveMember(group) ? next : null;
         for (int i = 0; i < roster.size(); i++) {
             Member member = Member.of(roster.member(i));
-            members.add(member(member, active != null && !active.equals(member)));
+            // A placeholder without a node stands for no session: it only keeps the group from
+            // ending.
+            if (!member.recipient().isPlaceholder() || member.recipient().node() != null) {
+                members.add(member(member, active != null && !active.equals(member)));
+            }
         }
         return new GroupSnapshot(
                 group.shareName(),

@@ -3,9 +3,6 @@ package io.rotamq.server.sharing;
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.rule.Rulebook;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.Origin;
@@ -14,8 +11,6 @@ import io.rotamq.server.config.sharing.SharingRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,24 +113,6 @@ public final class NodeSharing implements Sharing {
                 rule.share().pattern(),
                 rule.filter().pattern(),
                 rule.explicitOptions());
-    }
-
-    @Override
-    public void forEachGroup(Consumer<GroupSnapshot> sink) {
-        node.forEachGroup(group -> sink.accept(group.snapshot()));
-    }
-
-    @Override
-    public void forEachName(BiConsumer<String, String> sink) {
-        node.forEachGroup(group -> sink.accept(group.shareName(), group.filter().toString()));
-    }
-
-    @Override
-    public Optional<GroupSnapshot> group(String shareName, String filter) {
-        TopicFilter parsed = TopicFilter.parse(filter);
-        return parsed == null
-                ? Optional.empty()
-                : Optional.ofNullable(node.group(shareName, parsed)).map(Group::snapshot);
     }
 
     @Override

@@ -1,25 +1,12 @@
 package io.rotamq.server.sharing;
 
-import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
-import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
-/** Share groups and their rules, for the admin API. Thread-safe. */
+/** The rules of share groups, for the admin API. Thread-safe. */
 public interface Sharing {
-
-    /** Calls {@code sink} with a recent snapshot of every group, in no particular order. */
-    void forEachGroup(Consumer<GroupSnapshot> sink);
-
-    /** Calls {@code sink} with share name and topic filter of every group. */
-    void forEachName(BiConsumer<String, String> sink);
-
-    /** The group, if it has a member. */
-    Optional<GroupSnapshot> group(String shareName, String filter);
 
     /** The rules in force. */
     SharingRules rules();
