@@ -27,35 +27,32 @@ import tools.jackson.databind.json.JsonMapper;
 final class Deployment implements AutoCloseable {
     private final Path directory;
     private final @Nullable EtcdProcess etcd;
-    private final List<String> settings;
+    private final Path file;
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<TestBroker> nodes = new ArrayList<>();
     private final List<String> adminUrls = new ArrayList<>();
 
-    private Deployment(Path directory, @Nullable EtcdProcess etcd, String... settings) {
-        this.directory = directory;
+    private Deployment(Path directory, @Nullable EtcdProcess etcd, String yaml) throws IOException {
+        this.directory = Files.createDirectories(directory);
         this.etcd = etcd;
-        this.settings = List.of(settings);
+        this.file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
         start();
     }
 
-    static Deployment standalone(Path directory, String... settings) {
-        return new Deployment(directory, null, settings);
+    static Deployment standalone(Path directory, String yaml) throws IOException {
+        return new Deployment(directory, null, yaml);
     }
 
-    static Deployment threeNodes(Path directory, String... settings) {
-        try {
-            Path data = Files.createDirectories(directory.resolve("etcd"));
-            return new Deployment(directory, EtcdProcess.start(data), settings);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static Deployment threeNodes(Path directory) throws IOException {
+        Path data = Files.createDirectories(directory.resolve("etcd"));
+        return new Deployment(directory, EtcdProcess.start(data), "");
     }
 
     private void start() {
         for (int i = 0; i < (etcd == null ? 1 : 3); i++) {
-            List<String> all = new ArrayList<>(settings);
-            all.addAll(List.of("admin.enabled=true", "admin.port=0"));
+            List<String> all = new ArrayList<>(List.of("admin.enabled=true", "admin.port=0"));
+            all.addAll(List.of("storage.enabled=true", "storage.sync=os", "storage.reserve=0"));
+            all.add("node.data=" + directory.resolve("n" + i));
             if (etcd != null) {
                 all.addAll(
                         List.of(
@@ -66,8 +63,7 @@ final class Deployment implements AutoCloseable {
                                 "cluster.replication.slots=3",
                                 "cluster.etcd.endpoints=" + etcd.endpoint()));
             }
-            TestBroker node =
-                    TestBroker.durable(directory.resolve("n" + i), all.toArray(String[]::new));
+            TestBroker node = TestBroker.configured(file, all.toArray(String[]::new));
             nodes.add(node);
             try (var admin = node.admin()) {
                 adminUrls.add(admin.url());
@@ -92,7 +88,8 @@ final class Deployment implements AutoCloseable {
     }
 
     private void stop() {
-        nodes.reversed().forEach(TestBroker::close);
+        nodes.reversed().forEach(TestBroker::stop);
+        nodes.forEach(TestBroker::close);
         nodes.clear();
         adminUrls.clear();
     }

@@ -1,5 +1,6 @@
 package io.rotamq.contract;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,8 @@ abstract class GroupCases {
     private static final List<Deployment> DEPLOYMENTS = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path directory) {
-        DEPLOYMENTS.add(Deployment.standalone(directory.resolve("standalone")));
+    static void start(@TempDir Path directory) throws IOException {
+        DEPLOYMENTS.add(Deployment.standalone(directory.resolve("standalone"), ""));
         DEPLOYMENTS.add(Deployment.threeNodes(directory.resolve("cluster")));
     }
 
@@ -52,7 +53,7 @@ abstract class GroupCases {
                             }
                         },
                         true);
-        Thread.ofVirtual().start(run);
+        Thread.ofPlatform().daemon().start(run);
         return DynamicTest.dynamicTest(
                 group.toString(),
                 () -> {

@@ -55,7 +55,9 @@ class GroupContractTest extends GroupCases {
 
                     group.publish(jobs("job", 100));
 
-                    await().untilAsserted(() -> assertThat(worker.done()).hasSizeGreaterThanOrEqualTo(100));
+                    for (int done : List.of(25, 50, 75, 100)) {
+                        await().until(() -> worker.done().size(), count -> count >= done);
+                    }
                     group.assertDeadLetters();
                     assertThat(worker.delivered())
                             .containsExactlyInAnyOrderElementsOf(jobs("job", 100));
@@ -109,7 +111,7 @@ class GroupContractTest extends GroupCases {
                         Await.silence(Duration.ofSeconds(3), member);
                     } else {
                         member.expectDisconnect(0x97);
-                        member = group.member(1, connect);
+                        member = group.client(1, connect);
                     }
                     member.acknowledge(job);
 

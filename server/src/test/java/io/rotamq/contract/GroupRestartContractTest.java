@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -19,21 +20,21 @@ import tools.jackson.databind.JsonNode;
 /** The part of the contract that needs brokers of its own. */
 class GroupRestartContractTest {
     private static final String FILE_RULE =
-            "sharing.rules=[{share: mailer, max-attempts: 5, ack-timeout: 30s, dead-letter-topic:"
+            "sharing.rules: [{share: mailer, max-attempts: 5, ack-timeout: 30s, dead-letter-topic:"
                     + " dead/mail}]";
 
     @TempDir Path directory;
 
     @Test
-    void aRestartCostsNoAttemptAndKeepsAPause() {
-        try (Deployment brokers = Deployment.standalone(directory)) {
+    void aRestartCostsNoAttemptAndKeepsAPause() throws IOException {
+        try (Deployment brokers = Deployment.standalone(directory, "")) {
             assertRestartChangesNothing(brokers);
         }
     }
 
     @Test
     @Tag("full")
-    void aRestartOfAllNodesCostsNoAttemptAndKeepsAPause() {
+    void aRestartOfAllNodesCostsNoAttemptAndKeepsAPause() throws IOException {
         try (Deployment brokers = Deployment.threeNodes(directory)) {
             assertRestartChangesNothing(brokers);
         }
@@ -77,7 +78,7 @@ class GroupRestartContractTest {
     }
 
     @Test
-    void aRuntimeRuleKeepsTheOptionsOfTheFilesRuleOverARestart() {
+    void aRuntimeRuleKeepsTheOptionsOfTheFilesRuleOverARestart() throws IOException {
         try (Deployment brokers = Deployment.standalone(directory, FILE_RULE)) {
             brokers.node(0).client(persistent()).subscribe("$share/mailer/mail", 1);
 
@@ -94,7 +95,7 @@ class GroupRestartContractTest {
     }
 
     @Test
-    void changingAnOlderRuleBringsNoneOfItsOverriddenOptionsBack() {
+    void changingAnOlderRuleBringsNoneOfItsOverriddenOptionsBack() throws IOException {
         try (Deployment brokers = Deployment.standalone(directory, FILE_RULE)) {
             brokers.node(0).client(persistent()).subscribe("$share/mailer/mail", 1);
             brokers.call(

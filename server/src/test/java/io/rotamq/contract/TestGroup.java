@@ -50,7 +50,7 @@ final class TestGroup implements AutoCloseable {
         return Awaitility.await()
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(Duration.ofMillis(400))
                 .atMost(RawClient.PATIENCE.multipliedBy(2));
     }
 

@@ -1,7 +1,7 @@
 package io.rotamq.contract;
 
-import io.rotamq.testkit.Await;
 import io.rotamq.testkit.AckPacket;
+import io.rotamq.testkit.Await;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.Type;
@@ -41,10 +41,8 @@ final class Worker implements AutoCloseable {
         this.client = connect.get();
     }
 
-    
-
     Worker start() {
-        Thread.ofVirtual().start(this::run);
+        Thread.ofPlatform().daemon().start(this::run);
         return this;
     }
 

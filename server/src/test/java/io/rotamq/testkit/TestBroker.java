@@ -70,7 +70,7 @@ public final class TestBroker implements AutoCloseable {
             Authenticator authenticator, Authorizer authorizer, String... settings) {
         String external = System.getenv("TESTKIT_PORT");
         if (external == null) {
-            return new TestBroker(launch(authenticator, authorizer, settings));
+            return new TestBroker(launch(authenticator, authorizer, null, settings));
         }
         if (settings.length > 0) {
             return new TestBroker(UNAVAILABLE);
@@ -107,13 +107,22 @@ public final class TestBroker implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
+    /** A broker with a configuration file, for what cannot be set otherwise. */
+    public static TestBroker configured(Path file, String... settings) {
+        return new TestBroker(
+                launch(Authenticator.ACCEPT_ALL, Authorizer.ALLOW_ALL, file, settings));
+    }
+
     /** The only place that knows how the broker is started. */
     private static Running launch(
-            Authenticator authenticator, Authorizer authorizer, String[] settings) {
+            Authenticator authenticator,
+            Authorizer authorizer,
+            @Nullable Path file,
+            String[] settings) {
         Stream<String> all = Stream.concat(Stream.of(HARMLESS), Stream.of(settings));
         try {
             LoadedConfiguration loaded =
-                    ConfigurationReader.read(null, Map.of(), all.map(Assignment::set).toList());
+                    ConfigurationReader.read(file, Map.of(), all.map(Assignment::set).toList());
             Broker broker = Broker.start(loaded.configuration(), authenticator, authorizer);
             return new Running(
                     port(broker, "mqtt"),

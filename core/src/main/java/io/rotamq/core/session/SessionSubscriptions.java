@@ -81,7 +81,11 @@ final class SessionSubscriptions {
     /** Whether the filter's group, if there is one, accepts another member. */
     boolean groupAccepts(SubscriptionFilter filter) {
         Group group = group(filter);
-        return group == null || group.members().accepts(session.clientId());
+        return group == null || group.members().accepts(session.clientId(), isSourced(group));
+    }
+
+    private boolean isSourced(Group group) {
+        return routes.sources().feeds(group.toString());
     }
 
     /**
@@ -93,7 +97,7 @@ final class SessionSubscriptions {
         Group group = group(filter);
         return routes.permission().refuses(filter)
                 || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
-                || (group != null && group.members().isAtLimit())
+                || (group != null && group.members().isAtLimit(isSourced(group)))
                 || subscriptions.size() >= settings.limits().maximumSubscriptions()
                 || memory.isOverBudget();
     }

@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Message;
@@ -334,7 +335,7 @@ public final class Group implements LogSubject {
      * Whether a member of a {@code key_shared} group is waiting for work. The backlog then belongs
      * to other members' keys, and slowing the whole group's publishers would delay this one's too.
      */
-    public boolean hasIdleKeyOwner() {
+    boolean hasIdleKeyOwner() {
         if (!policy.locksKeysLocally() || settings().delivery().paused()) {
             return false;
         }
@@ -346,6 +347,19 @@ public final class Group implements LogSubject {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether a member waits for its keys, and the backlog could take that many more messages of
+     * any one key without coming near a limit.
+     */
+    public boolean wantsMoreKeys(int messages) {
+        BacklogLimits limits = settings().backlog();
+        return pending() + (long) messages < maximumPending() / 100L * Watermarks.HIGH
+                && backlog.longestQueue() + (long) messages
+                        < quota.maximumKeyMessages(limits) / 100L * Watermarks.HIGH
+                && pendingBytes() < quota.maximumBytes(limits) / 2
+                && hasIdleKeyOwner();
     }
 
     /** Publishes the backlog's statistics; once a second on the owner shard while there is one. */

@@ -32,16 +32,21 @@ public final class GroupMembers {
         return durable.get() > 0;
     }
 
-    /** Whether the member limit allows this client to join. */
-    public boolean accepts(String clientId) {
+    /**
+     * Whether the member limit allows this client to join.
+     *
+     * @param sourced whether a stream feeds the group
+     */
+    public boolean accepts(String clientId, boolean sourced) {
         synchronized (group) {
-            return !isAtLimit() || otherMembers(clientId) < group.policy().memberLimit();
+            return !isAtLimit(sourced)
+                    || otherMembers(clientId) < group.policy().memberLimit(sourced);
         }
     }
 
     /** Whether the group has reached its member limit. */
-    public boolean isAtLimit() {
-        return group.roster().size() >= group.policy().memberLimit();
+    public boolean isAtLimit(boolean sourced) {
+        return group.roster().size() >= group.policy().memberLimit(sourced);
     }
 
     /** Does not count the same client's session on another node, which is about to end. */

@@ -56,8 +56,13 @@ record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member k
         return ordersByKey() && keyOwner == null;
     }
 
-    int memberLimit() {
-        boolean exclusive = settings.choice().strategy() == StrategyName.EXCLUSIVE;
+    /**
+     * The limit on its sessions.
+     *
+     * @param sourced whether a stream feeds the group, so that its own type replaces the strategy
+     */
+    int memberLimit(boolean sourced) {
+        boolean exclusive = !sourced && settings.choice().strategy() == StrategyName.EXCLUSIVE;
         return exclusive ? 1 : settings.maximumMembers();
     }
 

@@ -45,7 +45,8 @@ final class Watermarks {
         boolean behind =
                 group.pending() - offlineMessages >= limits.highWater()
                         || group.pendingBytes() - offlineBytes >= highWaterBytes(limits, memory);
-        return (behind && group.isConsuming()) || isNearLimit(HIGH, limits, memory);
+        return (behind && group.isConsuming() && !group.hasIdleKeyOwner())
+                || isNearLimit(HIGH, limits, memory);
     }
 
     /** Includes messages on their way to the backlog, whose publishers are slowed too. */
@@ -53,7 +54,7 @@ final class Watermarks {
         boolean behind =
                 group.pending() - offlineMessages > limits.lowWater()
                         || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2;
-        return behind || isNearLimit(LOW, limits, memory);
+        return (behind && !group.hasIdleKeyOwner()) || isNearLimit(LOW, limits, memory);
     }
 
     /** Length of a per-key queue at which the publishers of that key are slowed. */

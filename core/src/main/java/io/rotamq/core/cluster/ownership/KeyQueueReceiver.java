@@ -24,6 +24,9 @@ import java.util.List;
 /** Adds messages from other nodes to the key queues that one shard owns. Owned by the shard. */
 final class KeyQueueReceiver {
 
+    /** The messages that other nodes may still send after credit is withheld. */
+    private static final int IN_TRANSIT = 4 * RemoteSession.KEY_QUEUE_WINDOW;
+
     private final LocalShard shard;
     private final Link link;
     private final ForwardReceiver receiver;
@@ -167,7 +170,8 @@ final class KeyQueueReceiver {
     private static boolean isAboveHighWater(Group group) {
         BacklogLimits limits = group.settings().backlog();
         return group.isBehind()
-                || group.pending() >= Math.min(limits.highWater(), limits.maximumMessages());
+                || (group.pending() >= Math.min(limits.highWater(), limits.maximumMessages())
+                        && !group.wantsMoreKeys(IN_TRANSIT));
     }
 
     /** Sends new credit to the peers that were refused, once the backlog has shrunk. */
