@@ -175,4 +175,26 @@ class AuthorizationHookTest {
 
         other.expectNothingFrom(writer);
     }
+
+    @Test
+    void aSubscriptionFromTheRulesOfAnEarlierLoginIsNotTakenForOneThatTheServiceAllowed()
+            throws Exception {
+        try (HookService logins = new HookService()) {
+            configure("security.http.login.url: " + logins.url());
+            ConnectPacket demoted =
+                    ConnectPacket.v5("demoted").lasting(60).resume().credentials("ann", "x");
+            logins.answer(
+                    200,
+                    "{'result': 'allow', 'acl': [{'permission': 'allow', 'action': 'all', 'topic':"
+                            + " 'no/#'}]}");
+            broker.client(demoted)
+                    .subscribe(SubscribePacket.id(1).filter("no/#", 1).filter("yes", 1));
+            logins.answer(204, "");
+
+            broker.client(demoted).ping();
+
+            assertThat(broker.json("clients show demoted").findValuesAsString("filter"))
+                    .containsExactly("yes");
+        }
+    }
 }

@@ -127,6 +127,21 @@ class CertificateIdentityTest {
     }
 
     @Test
+    void aLoginServiceDecidesOnTheCertificatesName() throws Exception {
+        try (HookService service = new HookService()) {
+            broker.reload(YAML + "security.http.login.url: " + service.url());
+            service.answer(200, "{'result': 'allow', 'acl': {'sub': ['cn/${cert_common_name}']}}");
+            RawClient client = open("d1");
+            client.connect(ConnectPacket.v5("asked").credentials("d2", "x"));
+
+            assertThat(service.requests.getFirst().field("username")).isEqualTo("d1");
+            assertThat(subscribe(client, "cn/d1")).isZero();
+            service.answer(403, "");
+            assertThat(open("d2").tryConnect(ConnectPacket.v5("declined")).code()).isEqualTo(0x87);
+        }
+    }
+
+    @Test
     void aFileThatIsNoRevocationListIsRefused() {
         assertThatThrownBy(() -> broker.reload(YAML.replace("crl.pem", "ca.key")))
                 .hasMessageContaining("ca.key: not a certificate revocation list");

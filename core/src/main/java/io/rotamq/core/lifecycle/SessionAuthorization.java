@@ -15,7 +15,9 @@ import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,14 +55,11 @@ public final class SessionAuthorization {
 
     /** Removes the subscriptions and deliveries that the session's user may not have. */
     void checkSession(SessionEntry entry) {
-        checkSession(entry, true);
+        checkSession(entry, entry.session().identity());
     }
 
-    /**
-     * The same. What an authorization service once allowed stays with {@code sameUser}, and is not
-     * passed on to another.
-     */
-    void checkSession(SessionEntry entry, boolean sameUser) {
+    /** The same, for a session whose client was {@code previous} until now. */
+    void checkSession(SessionEntry entry, Identity previous) {
         Session session = entry.session();
         Identity client = session.identity();
         boolean identified =
@@ -77,11 +76,13 @@ public final class SessionAuthorization {
                     deleted && withholdsMessages(subscription.member())
                             ? "the user no longer has access"
                             : denial(
-                                    authorizer.subscribeOrJoin(
-                                            client,
-                                            subscription.filter(),
-                                            subscription.grant().qos()),
-                                    sameUser);
+                                    client,
+                                    previous,
+                                    who ->
+                                            authorizer.subscribeOrJoin(
+                                                    who,
+                                                    subscription.filter(),
+                                                    subscription.grant().qos()));
             if (reason != null) {
                 revoked.add(subscription.filter());
                 meter.event(REVOKED, client, reason + ": " + subscription.filter());
@@ -92,10 +93,13 @@ public final class SessionAuthorization {
                         filter ->
                                 revoked.contains(filter)
                                         || denial(
-                                                        authorizer.subscribeOrJoin(client, filter),
-                                                        sameUser)
+                                                        client,
+                                                        previous,
+                                                        who ->
+                                                                authorizer.subscribeOrJoin(
+                                                                        who, filter))
                                                 != null,
-                        topic -> !mayReceive(session, client, topic, sameUser));
+                        topic -> !mayReceive(session, client, topic, previous));
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
     }
@@ -107,7 +111,12 @@ public final class SessionAuthorization {
         }
         Identity client = Identity.offline(clientId, will.username());
         if (isDeleted(client)
-                || denial(authorizer.publish(client, will.topic(), will.qos(), will.retain()), true)
+                || denial(
+                                client,
+                                client,
+                                who ->
+                                        authorizer.publish(
+                                                who, will.topic(), will.qos(), will.retain()))
                         != null) {
             meter.drop(DropReason.NOT_AUTHORIZED, 1, client, "will for " + will.topic());
             return false;
@@ -127,17 +136,26 @@ public final class SessionAuthorization {
         return member != null && member.queuesWhileOffline() && member.group().roster().size() > 1;
     }
 
-    private static @Nullable String denial(Decision decision, boolean sameUser) {
+    /**
+     * What an authorization service once allowed stays with the same user. It is not passed on to
+     * another, and does not stand in for the rules of an earlier login.
+     */
+    private static @Nullable String denial(
+            Identity client, Identity previous, Function<Identity, Decision> request) {
+        Decision decision = request.apply(client);
         if (decision.equals(Decision.ASK)) {
-            return sameUser ? null : "it was allowed for another user";
+            boolean stays =
+                    Objects.equals(client.username(), previous.username())
+                            && request.apply(previous).equals(Decision.ASK);
+            return stays ? null : "it was allowed for another login";
         }
         return decision instanceof Decision.Denied(var reason) ? reason : null;
     }
 
     /** A message can outlive its subscription, and then its own topic decides. */
     private boolean mayReceive(
-            Session session, Identity client, TopicName topic, boolean sameUser) {
-        if (denial(authorizer.receive(client, topic), sameUser) == null) {
+            Session session, Identity client, TopicName topic, Identity previous) {
+        if (denial(client, previous, who -> authorizer.receive(who, topic)) == null) {
             return true;
         }
         return !authorizer.filtersDeliveries()

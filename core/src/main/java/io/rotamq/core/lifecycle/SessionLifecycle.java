@@ -5,6 +5,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.Session;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
@@ -136,8 +136,7 @@ public final class SessionLifecycle {
         if (previous != null && !present) {
             entry.session().transfer().inheritDeduplication(previous.session());
         }
-        boolean sameUser =
-                Objects.equals(entry.session().identity().username(), login.identity().username());
+        Identity before = entry.session().identity();
         entry.client = client;
         entry.connectedAt = loop.clock().wallMillis();
         entry.credentialVersion = login.credentialVersion();
@@ -146,7 +145,7 @@ public final class SessionLifecycle {
         entry.takePendingWill();
         if (present) {
             loop.meter().count(Counter.SESSIONS_RESUMED);
-            authorization.checkSession(entry, sameUser);
+            authorization.checkSession(entry, before);
         }
         return new Opened(entry, present);
     }

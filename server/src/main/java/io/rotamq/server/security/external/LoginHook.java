@@ -58,12 +58,16 @@ public final class LoginHook {
         }
         Map<String, String> values = Placeholders.of(connect.clientId(), user, info);
         values.put("password", password);
-        hook.call(values, wanted, reply -> then.accept(result(reply, user, certified)));
+        hook.call(values, wanted, reply -> then.accept(result(reply, values, user, certified)));
     }
 
-    private Result result(Reply reply, @Nullable String user, @Nullable String certified) {
+    private Result result(
+            Reply reply,
+            Map<String, String> request,
+            @Nullable String user,
+            @Nullable String certified) {
         return switch (reply) {
-            case Reply.Allow(var body) -> allowed(body, certified);
+            case Reply.Allow(var body) -> allowed(body, request, certified);
             case Reply.Deny() ->
                     new Result.Refused(ReasonCode.NOT_AUTHORIZED, "denied by the login service");
             case Reply.Ignore _ when user == null && acceptsAnonymous -> Result.ACCEPTED;
@@ -77,7 +81,8 @@ public final class LoginHook {
         };
     }
 
-    private static Result allowed(JsonNode body, @Nullable String certified) {
+    private static Result allowed(
+            JsonNode body, Map<String, String> request, @Nullable String certified) {
         long expiresAt = 0;
         if (body.hasNonNull("expire_at")) {
             JsonNode field = body.path("expire_at");
@@ -93,7 +98,8 @@ public final class LoginHook {
             LoginMethod method = certified == null ? LoginMethod.HTTP : LoginMethod.CERTIFICATE;
             return new Result.Accepted(
                     null,
-                    new LoginGrant(method, certified, LoginRules.ofResponse(body), expiresAt));
+                    new LoginGrant(
+                            method, certified, LoginRules.ofResponse(body, request), expiresAt));
         } catch (LoginRules.Malformed e) {
             return invalid("the login service's " + e.getMessage());
         }

@@ -5,8 +5,10 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -22,6 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class LoginRules {
     private static final String ACL = "acl";
     private static final String ATTRIBUTES = "client_attrs";
+    private static final String COMMON_NAME = "cert_common_name";
     private static final String SUPERUSER = "is_superuser";
     private static final Decision UNLISTED = new Decision.Denied("no rule of the login allows it");
 
@@ -48,9 +51,11 @@ public final class LoginRules {
                 .forEachEntry(
                         (name, value) ->
                                 attributes.put(Placeholders.ATTRIBUTE + name, value.asString("")));
-        Map<String, String> values =
-                Placeholders.of(client.clientId(), client.username(), client.connection());
-        values.putAll(attributes);
+        // Only stored values, so that the rules mean the same without a connection.
+        Map<String, String> values = new HashMap<>(attributes);
+        values.put("clientid", client.clientId());
+        values.put("username", Objects.requireNonNullElse(client.username(), ""));
+        values.put(COMMON_NAME, stored.path(COMMON_NAME).asString(""));
         JsonNode acl = stored.path(ACL);
         restricts = !acl.isMissingNode();
         if (stored.has(SUPERUSER)) {
@@ -68,7 +73,8 @@ public final class LoginRules {
     }
 
     /** The stored form of an allowing response; null if it grants nothing of this kind. */
-    static @Nullable String ofResponse(JsonNode body) throws Malformed {
+    static @Nullable String ofResponse(JsonNode body, Map<String, String> request)
+            throws Malformed {
         ObjectNode stored = JsonMapper.shared().createObjectNode();
         if (List.of("true", "1").contains(body.path(SUPERUSER).asString(""))) {
             stored.put(SUPERUSER, true);
@@ -79,6 +85,9 @@ public final class LoginRules {
         if (body.hasNonNull(ACL)) {
             LoginRule.listOf(body.path(ACL), Map.of());
             stored.set(ACL, body.path(ACL));
+            if (request.containsKey(COMMON_NAME)) {
+                stored.put(COMMON_NAME, request.get(COMMON_NAME));
+            }
         }
         return stored.isEmpty() ? null : stored.toString();
     }
@@ -87,7 +96,7 @@ public final class LoginRules {
     public static @Nullable String ofClaim(@Nullable Object claim) throws Malformed {
         return claim == null
                 ? null
-                : ofResponse(JsonMapper.shared().valueToTree(Map.of(ACL, claim)));
+                : ofResponse(JsonMapper.shared().valueToTree(Map.of(ACL, claim)), Map.of());
     }
 
     static LoginRules of(Identity client, String stored) {
