@@ -60,7 +60,7 @@ public final class ClusterClient implements Connection {
     private boolean closed;
     private int nextId;
 
-    private record Received(String payload, Runnable acknowledges) {}
+    private record Received(String payload, int packetId, int qos) {}
 
     public ClusterClient(Node node, int shard, String id) {
         this.node = node;
@@ -139,13 +139,13 @@ public final class ClusterClient implements Connection {
     public void unstuck() {
         stuck = false;
         while (!unacknowledged.isEmpty()) {
-            unacknowledged.remove().acknowledges().run();
+            answer(unacknowledged.remove(), ReasonCode.SUCCESS);
         }
     }
 
     /** It acknowledges the oldest of what it has not. */
     public void acknowledgeOne() {
-        unacknowledged.remove().acknowledges().run();
+        answer(unacknowledged.remove(), ReasonCode.SUCCESS);
     }
 
     /** Payloads of what it has not acknowledged. */
@@ -232,11 +232,11 @@ public final class ClusterClient implements Connection {
         if (qos == 0) {
             return;
         }
-        Runnable acknowledges = () -> acknowledge(packetId, qos);
+        Received delivery = new Received(received.getLast(), packetId, qos);
         if (stuck) {
-            unacknowledged.add(new Received(received.getLast(), acknowledges));
+            unacknowledged.add(delivery);
         } else {
-            node.shard(shard()).execute(acknowledges);
+            node.shard(shard()).execute(() -> answer(delivery, ReasonCode.SUCCESS));
         }
     }
 
@@ -249,11 +249,16 @@ public final class ClusterClient implements Connection {
         return 0;
     }
 
-    private void acknowledge(int packetId, int qos) {
+    /** Answers the oldest unacknowledged delivery with an error code. */
+    public void rejectOne() {
+        answer(unacknowledged.remove(), ReasonCode.UNSPECIFIED_ERROR);
+    }
+
+    private void answer(Received delivery, ReasonCode code) {
         client.receive(
-                qos == 1
-                        ? new Puback(packetId, ReasonCode.SUCCESS, Details.NONE)
-                        : new Pubrec(packetId, ReasonCode.SUCCESS, Details.NONE));
+                delivery.qos() == 1
+                        ? new Puback(delivery.packetId(), code, Details.NONE)
+                        : new Pubrec(delivery.packetId(), code, Details.NONE));
     }
 
     @Override

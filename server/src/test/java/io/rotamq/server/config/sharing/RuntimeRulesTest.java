@@ -57,6 +57,30 @@ class RuntimeRulesTest {
     }
 
     @Test
+    void keepWhatTheFileAndOlderRulesSetAndTheyDoNot() throws Exception {
+        set(Map.of("share", "ab", "max-attempts", "5", "enabled", "false"));
+
+        set(Map.of("filter", "t", "strategy", "sticky"));
+
+        GroupSettings settings = rules.settingsOf("ab", "t");
+        assertThat(settings.choice().strategy()).isEqualTo(StrategyName.STICKY);
+        assertThat(settings.retry().maximumAttempts()).isEqualTo(5);
+        assertThat(settings.offlineMembers()).isEqualTo(OfflineMembers.KEEP);
+        assertThat(rules.enabled("ab", "t")).isFalse();
+    }
+
+    @Test
+    void mayNotDeadLetterRejectionsWithoutATopic() throws Exception {
+        SharingRule rule = SharingRule.runtime(Map.of("share", "ab", "on-reject", "dead_letter"));
+        assertThatThrownBy(() -> rules.check(rule, true))
+                .hasMessageContaining("on-reject: dead_letter needs a dead-letter-topic");
+
+        set(Map.of("share", "a*", "dead-letter-topic", "dead"));
+
+        rules.check(rule, true);
+    }
+
+    @Test
     void replaceTheOneWithTheSamePatternsOrAddToIt() throws Exception {
         set(Map.of("share", "a*", "strategy", "sticky", "max-members", "3"));
 
