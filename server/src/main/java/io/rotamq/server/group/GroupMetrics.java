@@ -6,6 +6,7 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Tally;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
@@ -15,6 +16,7 @@ import io.rotamq.server.stream.DeadLetterService;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,10 +93,18 @@ public final class GroupMetrics implements MetricsSource {
         return new Candidate(
                 name,
                 state.strategy(),
-                group == null ? 0 : group.roster().size(),
+                group == null ? 0 : sessions(group.roster()),
                 state.load().backlog() + (group == null ? 0 : group.pending()),
                 group != null && group.isBehind(),
                 letters.byGroup().getOrDefault(name.toString(), 0L));
+    }
+
+    /** A local placeholder only keeps a group that was made durable alive for its backlog. */
+    private static long sessions(Roster roster) {
+        return IntStream.range(0, roster.size())
+                .mapToObj(i -> roster.member(i).recipient())
+                .filter(each -> !each.isPlaceholder() || each.node() != null)
+                .count();
     }
 
     /** By strategy, because there may be too many groups for a series each. */

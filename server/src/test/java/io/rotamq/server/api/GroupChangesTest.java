@@ -194,6 +194,18 @@ class GroupChangesTest {
     }
 
     @Test
+    void theRuleOfAnExclusiveGroupDoesNotOutliveItsChangeToShared() {
+        TestGroup group = new TestGroup(api, "plain", "exclusive");
+        group.worker("a");
+        group.output("groups make-durable NAME");
+
+        group.output("groups set NAME --type shared");
+
+        group.worker("b");
+        group.await("/connected", 2);
+    }
+
+    @Test
     void anAmbiguousOrMistypedNameGetsTheCandidates() {
         TestGroup group = new TestGroup(api, "durable", "shared");
         api.client("mailer").subscribe("$share/mailer/mail/#", 1);
