@@ -346,7 +346,8 @@ public final class Broker implements RunningBroker {
         HandOverProgress progress = new HandOverProgress(STEP, System::nanoTime);
         while (!isFenced() && !hasHandedOver()) {
             if (!progress.shouldContinue(
-                    node.sessions(), node.memoryUsed() + node.sessionMemoryUsed())) {
+                    node.sessions(),
+                    node.memoryUsed() + node.sessionMemoryUsed() + node.pageBudget().used())) {
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());

@@ -14,10 +14,8 @@ import io.rotamq.core.port.LogSubject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +34,11 @@ public final class PageForwarding {
      */
     private static final long GONE_MILLIS = 10_000;
 
+    /** After so long without an accepted batch, the owner may stop waiting for the rest. */
+    private static final long LATE_MILLIS = 10_000;
+
     private final Pager pager;
     private final Deque<Forwarder> waiting = new ArrayDeque<>();
-
-    /** The tokens of other nodes' runs that their sessions here no longer wait for. */
-    private final Set<Long> overdue = new HashSet<>();
 
     private @Nullable Transport transport;
     private int active;
@@ -74,10 +72,15 @@ public final class PageForwarding {
         return active == 0;
     }
 
+    /** Continues to send a run after a restart. */
+    public void resume(RunRecord run) {
+        start(run, true);
+    }
+
     /** Sends a run that belongs to no local session. */
-    public void start(RunRecord run) {
+    void start(RunRecord run, boolean late) {
         active++;
-        Forwarder forwarder = new Forwarder(run.owner());
+        Forwarder forwarder = new Forwarder(run.owner(), late);
         forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(run));
     }
 
@@ -88,10 +91,6 @@ public final class PageForwarding {
 
     public long lastReceived() {
         return lastReceived;
-    }
-
-    public Set<Long> overdue() {
-        return overdue;
     }
 
     private void startWaiting() {
@@ -115,8 +114,11 @@ public final class PageForwarding {
         private @Nullable PagedQueue<Void> queue;
         private Stage stage = Stage.IDLE;
         private long goneSince = Long.MAX_VALUE;
+        private long acceptedAt = pager.clock().millis();
+        private boolean late;
 
-        Forwarder(RunRecord.Owner owner) {
+        Forwarder(RunRecord.Owner owner, boolean late) {
+            this.late = late;
             this.owner = owner;
         }
 
@@ -189,6 +191,7 @@ public final class PageForwarding {
                                 DeliveryRecord.Stage.QUEUED,
                                 0));
             }
+            PageTransfer.Type type = late ? PageTransfer.Type.LATE_BATCH : PageTransfer.Type.BATCH;
             boolean announced = owner.type() == RunRecord.Type.MIGRATED;
             return new SessionSnapshot(
                     new SessionRecord(
@@ -204,15 +207,14 @@ public final class PageForwarding {
                     deliveries,
                     SessionSnapshot.History.NONE,
                     new PageTransfer(
-                            announced
-                                    ? PageTransfer.Type.BATCH
-                                    : PageTransfer.Type.UNANNOUNCED_BATCH,
+                            announced ? type : PageTransfer.Type.UNANNOUNCED_BATCH,
                             0,
                             List.of(run.cursor())));
         }
 
         private void answered(List<PageRecord> page, Outcome outcome) {
             long now = pager.clock().millis();
+            acceptedAt = outcome == Outcome.ACCEPTED ? now : acceptedAt;
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
             boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
             if (gone || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
@@ -243,6 +245,9 @@ public final class PageForwarding {
 
         @Override
         public void tick() {
+            late |=
+                    goneSince == Long.MAX_VALUE
+                            && pager.clock().millis() - acceptedAt >= LATE_MILLIS;
             if (stage == Stage.BACKING_OFF) {
                 stage = Stage.IDLE;
             }

@@ -87,7 +87,7 @@ sealed interface SessionChange {
 
         @Override
         public void apply(SessionState state) {
-            state.inbound.set(packetId, awaitsPubrel);
+            state.awaitsPubrel(packetId, awaitsPubrel);
         }
     }
 
@@ -271,7 +271,7 @@ sealed interface SessionChange {
 
         @Override
         public void apply(SessionState state) {
-            state.inbound.clear();
+            state.clearInbound();
         }
     }
 }

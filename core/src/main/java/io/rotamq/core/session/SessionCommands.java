@@ -75,7 +75,7 @@ final class SessionCommands {
 
     /** PUBREL. Replies whether the packet identifier was known. */
     static CommandResult<Boolean> pubrel(SessionState state, int packetId) {
-        boolean known = state.inbound.get(packetId);
+        boolean known = state.awaitsPubrel(packetId);
         return new CommandResult<>(
                 known, known ? new SessionChange.InboundQos2(packetId, false) : null);
     }

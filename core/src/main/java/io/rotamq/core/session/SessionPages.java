@@ -10,6 +10,7 @@ import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.PageRun;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
@@ -89,7 +90,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     public void spill(QueuedDelivery entry, PageRun run) {
         append(run, entry.message(), SessionRecordWriter.options(entry.grant(), false));
         state.queue.release(entry);
-        state.writer.removed(entry.ref(), Disposition.DONE);
+        store.dropPaged(Objects.requireNonNull(entry.ref()));
     }
 
     private void append(PageRun run, Message message, DeliveryRecord.Options options) {
@@ -265,8 +266,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** Holds everything that is queued from now on behind the announced runs. */
     void await(PageTransfer manifest) {
+        waitingSince = pager.clock().millis();
         for (PageTransfer.Cursor run : manifest.runs()) {
-            paged.addRun(paged.runs().size(), run.token(), run.ordinal());
+            paged.addRun(0, run.token(), run.ordinal());
         }
     }
 
@@ -298,15 +300,39 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                         delivery.options());
             }
         }
-        paged.source(
-                run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
-        paged.grantAll();
-        session.outbox.limits.grantAll();
-        paged.schedule();
+        received(run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
         return true;
     }
 
-    /** Stops waiting for nodes that are silent; their pages are then queued as they come. */
+    /**
+     * Awaits a run again, from this page on. The page may have been here before the wait ended, so
+     * it cannot be delivered at QoS 2.
+     */
+    void resume(PageTransfer page, List<DeliveryRecord> deliveries, Map<Long, Message> messages) {
+        await(page);
+        PageRun run = paged.runs().get(paged.runs().size() - 2);
+        for (DeliveryRecord delivery : deliveries) {
+            Message message = Objects.requireNonNull(messages.get(delivery.message()));
+            if (Math.min(message.qos(), delivery.options().qos()) == 2) {
+                session.outbox.sender.drop(DropReason.UNCERTAIN, null, message);
+            } else {
+                pager.meter().count(Counter.CLUSTER_UNCERTAIN);
+                append(run, message, delivery.options());
+            }
+        }
+        received(run, run.source(), run.expected() + deliveries.size());
+    }
+
+    private void received(PageRun run, long source, long expected) {
+        paged.source(run, source, expected);
+        paged.grantAll();
+        session.outbox.limits.grantAll();
+        paged.schedule();
+    }
+
+    /**
+     * Stops waiting for nodes that are silent; pages that come later are delivered out of order.
+     */
     @Override
     public void tick() {
         long now = pager.clock().millis();
@@ -317,7 +343,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         }
         for (PageRun run : paged.runs()) {
             if (run.source() != 0) {
-                pager.forwarding().overdue().add(run.source());
+
                 paged.source(run, 0, 0);
             }
         }

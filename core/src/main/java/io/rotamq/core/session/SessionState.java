@@ -12,6 +12,7 @@ import io.rotamq.mqtt.Will;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,10 @@ public final class SessionState {
     final SendQueue queue;
     final SessionRecordWriter writer;
 
-    /** Identifiers of the client's QoS 2 publishes that wait for their PUBREL. */
-    final BitSet inbound = new BitSet();
+    /**
+     * Identifiers of the client's QoS 2 publishes that wait for their PUBREL; created by the first.
+     */
+    private @Nullable BitSet inbound;
 
     private final Session session;
     private final SessionPort port;
@@ -146,7 +149,22 @@ public final class SessionState {
 
     /** Whether an inbound QoS 2 publish with that packet identifier awaits its PUBREL. */
     public boolean awaitsPubrel(int packetId) {
-        return inbound.get(packetId);
+        return inbound != null && inbound.get(packetId);
+    }
+
+    void awaitsPubrel(int packetId, boolean awaits) {
+        if (inbound == null) {
+            inbound = new BitSet();
+        }
+        inbound.set(packetId, awaits);
+    }
+
+    IntStream awaitingPubrel() {
+        return inbound == null ? IntStream.empty() : inbound.stream();
+    }
+
+    void clearInbound() {
+        inbound = null;
     }
 
     /**

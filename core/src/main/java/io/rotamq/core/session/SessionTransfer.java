@@ -72,7 +72,7 @@ public final class SessionTransfer {
         subscriptions
                 .values()
                 .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
-        state.inbound.stream().forEach(builder::inbound);
+        state.awaitingPubrel().forEach(builder::inbound);
         deliveries.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
@@ -320,20 +320,16 @@ public final class SessionTransfer {
         if (store != null) {
             store.pager().forwarding().received();
         }
-        if (pages != null
-                && pages.receive(
-                        from,
-                        batch.deliveries(),
-                        SnapshotMessages.restore(batch, clock, arrivalNumbers))) {
+        Map<Long, Message> messages = SnapshotMessages.restore(batch, clock, arrivalNumbers);
+        if ((pages != null && pages.receive(from, batch.deliveries(), messages))
+                || batch.deliveries().isEmpty()) {
             return true;
         }
-        Set<Long> overdue = store == null ? null : store.pager().forwarding().overdue();
-        if (overdue != null && batch.deliveries().isEmpty()) {
-            overdue.remove(from.token());
-        } else if (overdue == null
-                || overdue.contains(from.token())
-                || transfer.type() == PageTransfer.Type.UNANNOUNCED_BATCH) {
+        if (!session.isDurable() || transfer.type() == PageTransfer.Type.UNANNOUNCED_BATCH) {
             importForwarded(batch, clock, arrivalNumbers);
+        } else if (transfer.type() == PageTransfer.Type.LATE_BATCH) {
+            (pages == null ? state.queue.beginPaging(new SessionPages(session, List.of())) : pages)
+                    .resume(transfer, batch.deliveries(), messages);
         } else {
             return false;
         }

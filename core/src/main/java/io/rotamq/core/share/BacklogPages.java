@@ -159,7 +159,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         paged.append(run, entry.message(), null);
         MessageRef ref = entry.ref();
         if (ref != null) {
-            store.drop(ref);
+            store.dropPaged(ref);
         }
         owner.accounting().dequeued(group, entry);
     }

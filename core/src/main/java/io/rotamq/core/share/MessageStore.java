@@ -150,6 +150,15 @@ public final class MessageStore {
         release(ref.stored());
     }
 
+    /**
+     * Like {@link #drop}, for a message that was just written to a page. The reference lasts until
+     * that page is submitted, or another shard could commit the message's deletion first.
+     */
+    public void dropPaged(MessageRef ref) {
+        deleteRecord(ref);
+        journal.afterSubmit(() -> release(ref.stored()));
+    }
+
     /** Deletes only a reference's record, because another record has taken over the reference. */
     public void deleteRecord(MessageRef ref) {
         if (ref.isBacklog()) {
