@@ -1,6 +1,7 @@
 package io.rotamq.core.loop;
 
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deadlines of one shard. Cancelled entries stay until they are due or outnumber the others, so
@@ -36,7 +37,7 @@ public final class Timers {
 
     private void sweep() {
         if (cancelled >= SWEEP && 2 * cancelled > queue.size()) {
-            queue.removeIf(timer -> timer.over);
+            queue.removeIf(timer -> timer.action == null);
             cancelled = 0;
         }
     }
@@ -45,8 +46,9 @@ public final class Timers {
     public final class Timer implements Comparable<Timer> {
         private final long at;
         private final long sequence;
-        private final Runnable action;
-        private boolean over;
+
+        /** Null once it has run or is cancelled, so that it keeps no closed connection alive. */
+        private @Nullable Runnable action;
 
         private Timer(long at, long sequence, Runnable action) {
             this.at = at;
@@ -55,19 +57,20 @@ public final class Timers {
         }
 
         public void cancel() {
-            if (!over) {
-                over = true;
+            if (action != null) {
+                action = null;
                 cancelled++;
                 sweep();
             }
         }
 
         private void fire() {
-            if (over) {
+            Runnable due = action;
+            action = null;
+            if (due == null) {
                 cancelled--;
             } else {
-                over = true;
-                action.run();
+                due.run();
             }
         }
 

@@ -68,14 +68,14 @@ public final class PendingCommit {
     /** Stores the message after the session's earlier ones. */
     public void orderAfter(SessionCommits session) {
         origin = session;
-        session.unwritten.add(this);
+        session.unwritten().add(this);
     }
 
     /** Stores a QoS 2 packet identifier with the message. */
     public void storePacketId(int identifier) {
         packetId = identifier;
         if (origin != null) {
-            origin.qos2.put(identifier, this);
+            origin.add(identifier, this);
         }
     }
 
@@ -131,7 +131,7 @@ public final class PendingCommit {
             write();
             return;
         }
-        Deque<PendingCommit> queue = origin.unwritten;
+        Deque<PendingCommit> queue = origin.unwritten();
         while (!queue.isEmpty() && queue.element().isReady()) {
             queue.remove().write();
         }
@@ -189,7 +189,7 @@ public final class PendingCommit {
         settled = true;
         failed = failure || appendFailed;
         if (origin != null) {
-            origin.qos2.remove(packetId, this);
+            origin.settled(packetId, this);
         }
         if (!failure) {
             shards.committed(stored);

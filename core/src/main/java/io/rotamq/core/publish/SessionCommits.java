@@ -11,30 +11,51 @@ import org.jspecify.annotations.Nullable;
 public final class SessionCommits {
     final Session session;
 
-    /** Not written yet, in publish order. */
-    final Deque<PendingCommit> unwritten = new ArrayDeque<>(0);
+    // Both are created on first use: many sessions never publish.
+    private @Nullable Deque<PendingCommit> unwritten;
 
-    /** Uncommitted QoS 2 publishes by packet identifier. */
-    final Map<Integer, PendingCommit> qos2 = new HashMap<>(0);
+    private @Nullable Map<Integer, PendingCommit> qos2;
 
     public SessionCommits(Session session) {
         this.session = session;
     }
 
+    /** Not written yet, in publish order. */
+    Deque<PendingCommit> unwritten() {
+        if (unwritten == null) {
+            unwritten = new ArrayDeque<>(1);
+        }
+        return unwritten;
+    }
+
+    /** Remembers an uncommitted QoS 2 publish. */
+    void add(int packetId, PendingCommit commit) {
+        if (qos2 == null) {
+            qos2 = new HashMap<>();
+        }
+        qos2.put(packetId, commit);
+    }
+
+    void settled(int packetId, PendingCommit commit) {
+        if (qos2 != null) {
+            qos2.remove(packetId, commit);
+        }
+    }
+
     /** The commit that a repeated QoS 2 PUBLISH has to wait for; null if none. */
     public @Nullable PendingCommit find(int packetId) {
-        return qos2.get(packetId);
+        return qos2 == null ? null : qos2.get(packetId);
     }
 
     /** The client sent PUBREL. */
     public void release(int packetId) {
-        if (!qos2.isEmpty()) {
+        if (qos2 != null) {
             qos2.remove(packetId);
         }
     }
 
     /** Whether all its QoS 2 publishes are committed. */
     public boolean isSettled() {
-        return qos2.isEmpty();
+        return qos2 == null || qos2.isEmpty();
     }
 }

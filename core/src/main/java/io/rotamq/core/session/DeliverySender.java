@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class DeliverySender {
     private static final long MINIMUM_INFLIGHT_BYTES = 512 * 1024;
 
+    /** Shared by all offline sessions, and never added to. */
+    private static final Deque<Uncommitted> OFFLINE = new ArrayDeque<>(0);
+
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
@@ -41,7 +44,7 @@ final class DeliverySender {
     private final Window window;
 
     /** The deliveries that wait for a commit, and those that must stay behind them. */
-    private final Deque<Uncommitted> awaitingCommit = new ArrayDeque<>(0);
+    private Deque<Uncommitted> awaitingCommit = OFFLINE;
 
     /** A delivery, and the journal position that must be committed before it is sent. */
     private record Uncommitted(InflightDelivery delivery, long position) {}
@@ -64,13 +67,14 @@ final class DeliverySender {
     }
 
     void attach(Connection to) {
+        awaitingCommit = new ArrayDeque<>(0);
         connection = to;
         traceConnection(TraceEvent.Step.CONNECT);
     }
 
     void detach() {
         connection = null;
-        awaitingCommit.clear();
+        awaitingCommit = OFFLINE;
         traceConnection(TraceEvent.Step.DISCONNECT);
     }
 

@@ -13,6 +13,7 @@ final class InflightTable {
     static final int MAXIMUM_ID = 65_535;
 
     private static final int SMALLEST_TABLE = 16;
+    private static final InflightDelivery[] EMPTY = {};
 
     /**
      * Messages of at least this size are charged to the memory budget. The number of smaller ones
@@ -22,7 +23,7 @@ final class InflightTable {
 
     private final MemoryBudget memory;
 
-    private @Nullable InflightDelivery[] table = new InflightDelivery[0];
+    private @Nullable InflightDelivery[] table = EMPTY;
     private int size;
     private long bytes;
     private int lastId;
@@ -125,7 +126,7 @@ final class InflightTable {
     /** Frees a large table if it is empty; true if a large table remains. */
     boolean trim() {
         if (size == 0 && table.length > SMALLEST_TABLE) {
-            table = new InflightDelivery[0];
+            table = EMPTY;
         }
         return table.length > SMALLEST_TABLE;
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * where groups on any shard can claim it. Owned by the session's shard.
  */
 final class Outbox {
+    /** Shared by all offline sessions, and never added to. */
+    private static final Deque<InflightDelivery> NO_RESENDS = new ArrayDeque<>(0);
+
     final DeliverySender sender;
     final RetainedReplayQueue replays;
     final UnfinishedDeliveries unfinished;
@@ -42,7 +45,7 @@ final class Outbox {
     private final SessionState state;
     private final SendQuota quota;
     private final InflightTable inflight;
-    private final Deque<InflightDelivery> resends = new ArrayDeque<>(0);
+    private Deque<InflightDelivery> resends = NO_RESENDS;
     private final SendQueue queue;
 
     /** Whether the shard calls {@link #purge} periodically. */
@@ -76,6 +79,7 @@ final class Outbox {
         limits.grantAll();
         sender.attach(to);
         quota.begin(receiveMaximum);
+        resends = new ArrayDeque<>(0);
         prepareResends(to);
         sendQueued();
         quota.open();
@@ -101,7 +105,7 @@ final class Outbox {
             return;
         }
         sender.detach();
-        resends.clear();
+        resends = NO_RESENDS;
         int used = 0;
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             used += o.credited ? 1 : 0;

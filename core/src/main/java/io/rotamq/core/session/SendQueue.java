@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -31,12 +31,15 @@ final class SendQueue {
     /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
     static final int ENTRY = 40;
 
+    private static final AtomicLongFieldUpdater<SendQueue> BYTES =
+            AtomicLongFieldUpdater.newUpdater(SendQueue.class, "bytes");
+
     private final Deque<QueuedDelivery> queue = new ArrayDeque<>(0);
     private final CoreSettings.Sessions limits;
     private final MemoryBudget memory;
 
     /** Read by other shards when memory is short. */
-    private final AtomicLong bytes = new AtomicLong();
+    private volatile long bytes;
 
     /** The number of queued messages that came from groups. */
     private int sharedCount;
@@ -93,7 +96,7 @@ final class SendQueue {
 
     /** The bytes in memory. */
     long bytes() {
-        return bytes.getOpaque();
+        return bytes;
     }
 
     /** The number of messages in memory. */
@@ -223,7 +226,7 @@ final class SendQueue {
         }
         sharedCount += delivery.member() == null ? 0 : 1;
         expiringCount += delivery.message().expires() ? 1 : 0;
-        bytes.setOpaque(bytes() + delivery.message().size());
+        BYTES.lazySet(this, bytes + delivery.message().size());
     }
 
     void forEach(Consumer<QueuedDelivery> sink) {
@@ -297,7 +300,7 @@ final class SendQueue {
         tailBytes -= pages != null && pages.isBehind(delivery) ? delivery.message().size() : 0;
         sharedCount -= delivery.member() == null ? 0 : 1;
         expiringCount -= delivery.message().expires() ? 1 : 0;
-        bytes.setOpaque(bytes() - delivery.message().size());
+        BYTES.lazySet(this, bytes - delivery.message().size());
         assert sharedCount >= 0 && expiringCount >= 0 && bytes() >= 0
                 : "an entry was removed twice";
         memory.release(ENTRY + (delivery.message().removeHolder() ? delivery.message().size() : 0));

@@ -30,7 +30,8 @@ final class SessionSubscriptions {
     private final Routes routes;
     private final PlainSubscriptionIndex plain;
     private final SessionMemory memory;
-    private final Map<SubscriptionFilter, Subscription> subscriptions = new LinkedHashMap<>();
+    private final Map<SubscriptionFilter, Subscription> subscriptions =
+            LinkedHashMap.newLinkedHashMap(1);
 
     SessionSubscriptions(
             Session session,
