@@ -142,6 +142,21 @@ class CertificateIdentityTest {
     }
 
     @Test
+    void aListMayFollowItsCaCertificateButMustBeWhole() throws Exception {
+        String list = Files.readString(directory.resolve("crl.pem"));
+        String yaml = YAML.replace("crl.pem", "lists.pem");
+        Files.writeString(
+                directory.resolve("lists.pem"),
+                (Files.readString(directory.resolve("ca.pem")) + list).replace("\n", "\r\n"));
+        broker.reload(yaml);
+        assertThat(open("d1").tryConnect(ConnectPacket.v5("listed")).code()).isZero();
+
+        Files.writeString(directory.resolve("lists.pem"), list + list.substring(0, 100));
+        assertThatThrownBy(() -> broker.reload(yaml))
+                .hasMessageContaining("revocation list 2 is incomplete");
+    }
+
+    @Test
     void aFileThatIsNoRevocationListIsRefused() {
         assertThatThrownBy(() -> broker.reload(YAML.replace("crl.pem", "ca.key")))
                 .hasMessageContaining("ca.key: not a certificate revocation list");

@@ -5,6 +5,7 @@ import io.rotamq.server.text.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -13,6 +14,7 @@ import java.security.cert.CRL;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,6 +35,8 @@ import org.slf4j.LoggerFactory;
 final class RevocationLists {
     private static final Logger LOG = LoggerFactory.getLogger(RevocationLists.class);
     private static final int MAX_MEBIBYTES = 32;
+    private static final String BEGIN = "-----BEGIN X509 CRL-----";
+    private static final String END = "-----END X509 CRL-----";
 
     private final Path file;
 
@@ -108,7 +112,24 @@ final class RevocationLists {
         return true;
     }
 
-    private Collection<? extends CRL> parse(byte[] content) throws IOException {
+    /** PEM is split here: the JDK would skip a truncated last list, and refuse a certificate. */
+    private List<CRL> parse(byte[] content) throws IOException {
+        String[] blocks = new String(content, StandardCharsets.ISO_8859_1).split(BEGIN, -1);
+        List<CRL> lists = new ArrayList<>();
+        if (blocks.length == 1) {
+            lists.addAll(decode(content));
+        }
+        for (int i = 1; i < blocks.length; i++) {
+            if (!blocks[i].contains(END)) {
+                throw new IOException(file + ": revocation list " + i + " is incomplete");
+            }
+            String block = BEGIN + blocks[i].substring(0, blocks[i].indexOf(END)) + END;
+            lists.addAll(decode(block.getBytes(StandardCharsets.ISO_8859_1)));
+        }
+        return lists;
+    }
+
+    private Collection<? extends CRL> decode(byte[] content) throws IOException {
         String problem = file + ": not a certificate revocation list in PEM or DER";
         try {
             Collection<? extends CRL> lists =
