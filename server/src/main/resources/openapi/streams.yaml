@@ -400,6 +400,7 @@ components:
         oldest-unacknowledged-seconds: {type: number}
         blocked-keys: {type: integer}
         dead-letters: {type: integer, description: Those that await a decision.}
+        dead-letters-complete: {type: boolean, description: False while a partition with dead letters is unreachable or still being scanned.}
         declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         counts: {$ref: "#/components/schemas/Counts"}
         warnings: {type: array, items: {type: string}, description: Only in the answer to a creation or change.}

@@ -61,11 +61,14 @@ public final class DeadLetterQueue {
         this.groups = groups;
     }
 
-    public void handle(DeadLetterRequest request, Callback<DeadLetterReply> then) {
+    /**
+ * Counts are polled for all partitions at once, so their scans share the time since {@code askedAt}.
+ */
+public void handle(DeadLetterRequest request, long askedAt, Callback<DeadLetterReply> then) {
         // Letters that fail again during a redrive lie behind this end.
         long end = partition.end();
-        deadline = loop.now() + WORK_MILLIS;
-        load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
+        deadline = (request.action() == DeadLetterRequest.Action.COUNT ? askedAt : loop.now()) + WORK_MILLIS;
+load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
     }
 
     private void load(Callback<Boolean> then) {
@@ -110,7 +113,7 @@ public final class DeadLetterQueue {
 
     private void scan(long end, Callback<Boolean> then) {
         index.trim(partition.start());
-        if (index.scanned() >= end || loop.now() > deadline) {
+        if (index.scanned() >= end) {
             then.done(true);
             return;
         }
@@ -122,7 +125,11 @@ public final class DeadLetterQueue {
                             records.forEach(this::index);
                             index.scannedTo(
                                     records.isEmpty() ? end : records.getLast().offset() + 1);
-                            scan(end, then);
+if (loop.now() > deadline) {
+then.done(true);
+} else {
+scan(end, then);
+}
                         }));
     }
 

@@ -133,7 +133,10 @@ final class StreamTables {
                                         "unmatched-keys",
                                         "max-inflight",
                                         "settle")));
-        out.println("Counts: " + text(subscription, "counts"));
+        if (!subscription.path("dead-letters-complete").asBoolean(true)) {
+out.println("There may be more dead letters: a partition has not been counted.");
+}
+out.println("Counts: " + text(subscription, "counts"));
         Table cursors =
                 new Table("PARTITION", "POSITION", "LAG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
         Table blocked = new Table("BLOCKED KEY", "PARTITION", "OFFSET", "QUEUED", "REASON");
