@@ -223,22 +223,33 @@ public final class OwnedPartitions {
         operations.submit(moved -> running(subscription).seek(chosen, position, moved), then);
     }
 
-    public void deadLetters(Partition partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
-loop.execute(() -> {
-long askedAt = loop.now();
-deadLetterOperations.submit(done -> {
-if (partition.isClosed()) {
-done.failed(leaderChanged(partition.index()));
-} else {
-deadLettersOf(partition).handle(request, askedAt, done);
-}
-}, then);
-});
-}
+    public void deadLetters(
+            Partition partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
+        loop.execute(
+                () -> {
+                    long askedAt = loop.now();
+                    deadLetterOperations.submit(
+                            done -> {
+                                if (partition.isClosed()) {
+                                    done.failed(leaderChanged(partition.index()));
+                                } else {
+                                    deadLettersOf(partition).handle(request, askedAt, done);
+                                }
+                            },
+                            then);
+                });
+    }
 
-private DeadLetterQueue deadLettersOf(Partition partition) {
-return deadLetters.computeIfAbsent(partition, _ -> new DeadLetterQueue(definition.name(), partition, loop, new Redrive(home.streams(), loop.index())));
-}
+    private DeadLetterQueue deadLettersOf(Partition partition) {
+        return deadLetters.computeIfAbsent(
+                partition,
+                _ ->
+                        new DeadLetterQueue(
+                                definition.name(),
+                                partition,
+                                loop,
+                                new Redrive(home.streams(), loop.index())));
+    }
 
     void countDeadLetters(Callback<List<DeadLetterReply>> then) {
         loop.execute(

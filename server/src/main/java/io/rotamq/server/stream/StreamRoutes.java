@@ -131,7 +131,7 @@ public final class StreamRoutes implements ApiModule {
         SubscriptionFilter group = subscription.definition().group();
         Map<String, Object> view = StreamViews.of(subscription);
         view.put("dead-letters", letters.of(group));
-view.put("dead-letters-complete", letters.complete());
+        view.put("dead-letters-complete", letters.complete());
         view.put("declared-in-file", streams.isInFile(stream, group));
         return view;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.testkit.RawClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -135,5 +136,38 @@ class MakeDurableTest {
         assertThat(refusal("{}")).contains("overlaps");
         assertThat(refusal("{'start':'latest'}")).contains("goes on where it is");
         assertThat(refusal("{'max-atempts':1}")).contains("max-attempts");
+    }
+
+    @Test
+    void aPagedBacklogComesFirstAlsoAfterARestart(@TempDir Path data) {
+        String[] settings = {
+            "storage.enabled=true",
+            "node.data=" + data,
+            "sharing.default-strategy=key_shared",
+            "storage.queues.resident-messages=100"
+        };
+        try (ApiBroker first = new ApiBroker(settings)) {
+            first.worker("w", "$share/p/jobs").leave();
+            RawClient device = first.client("device");
+            IntStream.range(0, 400).forEach(i -> device.publish("jobs", "" + i, 1));
+            ApiBroker.eventually(
+                    () ->
+                            assertThat(first.get("/group?share=p").at("/disk/messages").asInt())
+                                    .isPositive());
+
+            first.call("POST", "/group/make-durable?share=p", "{}");
+
+            IntStream.range(400, 420).forEach(i -> device.publish("jobs", "" + i, 1));
+            assertThat(first.get("/group?share=p").at("/waiting/messages").asInt()).isEqualTo(420);
+        }
+        try (ApiBroker second = new ApiBroker(settings)) {
+            RawClient worker = second.client("new");
+            worker.subscribe("$share/p/jobs", 1);
+
+            assertThat(worker.receive(420))
+                    .extracting(each -> Integer.valueOf(each.text()))
+                    .isEqualTo(IntStream.range(0, 420).boxed().toList());
+            second.awaitValue("/group?share=p", "/waiting/messages", 0);
+        }
     }
 }

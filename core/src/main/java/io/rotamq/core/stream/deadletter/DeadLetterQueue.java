@@ -62,13 +62,16 @@ public final class DeadLetterQueue {
     }
 
     /**
- * Counts are polled for all partitions at once, so their scans share the time since {@code askedAt}.
- */
-public void handle(DeadLetterRequest request, long askedAt, Callback<DeadLetterReply> then) {
+     * Counts are polled for all partitions at once, so their scans share the time since {@code
+     * askedAt}.
+     */
+    public void handle(DeadLetterRequest request, long askedAt, Callback<DeadLetterReply> then) {
         // Letters that fail again during a redrive lie behind this end.
         long end = partition.end();
-        deadline = (request.action() == DeadLetterRequest.Action.COUNT ? askedAt : loop.now()) + WORK_MILLIS;
-load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
+        deadline =
+                (request.action() == DeadLetterRequest.Action.COUNT ? askedAt : loop.now())
+                        + WORK_MILLIS;
+        load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
     }
 
     private void load(Callback<Boolean> then) {
@@ -125,11 +128,11 @@ load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
                             records.forEach(this::index);
                             index.scannedTo(
                                     records.isEmpty() ? end : records.getLast().offset() + 1);
-if (loop.now() > deadline) {
-then.done(true);
-} else {
-scan(end, then);
-}
+                            if (loop.now() > deadline) {
+                                then.done(true);
+                            } else {
+                                scan(end, then);
+                            }
                         }));
     }
 

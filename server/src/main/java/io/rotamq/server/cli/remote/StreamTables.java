@@ -134,9 +134,9 @@ final class StreamTables {
                                         "max-inflight",
                                         "settle")));
         if (!subscription.path("dead-letters-complete").asBoolean(true)) {
-out.println("There may be more dead letters: a partition has not been counted.");
-}
-out.println("Counts: " + text(subscription, "counts"));
+            out.println("There may be more dead letters: a partition has not been counted.");
+        }
+        out.println("Counts: " + text(subscription, "counts"));
         Table cursors =
                 new Table("PARTITION", "POSITION", "LAG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
         Table blocked = new Table("BLOCKED KEY", "PARTITION", "OFFSET", "QUEUED", "REASON");
