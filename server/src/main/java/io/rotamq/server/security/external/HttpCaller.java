@@ -40,6 +40,8 @@ public final class HttpCaller {
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .followRedirects(HttpClient.Redirect.NEVER);
+        // The default pool starts a thread per call in progress, which would crowd out the shards.
+        builder.executor(Thread::startVirtualThread);
         if (settings.ca() != null) {
             builder.sslContext(trusting(settings.ca()));
         }
