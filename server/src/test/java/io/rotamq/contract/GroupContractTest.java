@@ -96,9 +96,9 @@ class GroupContractTest extends GroupCases {
 
     @TestFactory
     List<DynamicTest> aLateAcknowledgementCompletesAJobThatNoOtherMemberHasTaken() {
-        // Durable groups that keep order disconnect at once, and resend under new identifiers.
+        // The others take the job back at once, and send it again under a new identifier.
         return forEach(
-                type -> !type.isDurable() || type == GroupType.DURABLE_SHARED,
+                type -> type.isDurable() ? type.strategy().equals("shared") : !type.isKeyShared(),
                 group -> {
                     group.create("ack-timeout", "1s", "retry-delay", "1m");
                     group.watchDeadLetters();

@@ -101,6 +101,10 @@ final class DeliveryFailureDetector {
         if (failed == null || member == null || member.group().hasEnded()) {
             return;
         }
+        boolean mayBeOvertaken = member.group().ordersByKey() || !member.group().hasAffinity();
+        if (reason == FailureReason.ACK_TIMEOUT && mayBeOvertaken) {
+            deferNeighbours(member, failed, unfinished);
+        }
         Failure failure = charge(failed, reason);
         RetryPolicy policy = member.group().settings().retry();
         // A QoS 2 exchange can only be completed by this session [MQTT-4.8.2-4].
@@ -114,9 +118,6 @@ final class DeliveryFailureDetector {
         if (withdrawn) {
             withdrawnEpoch = session.window().epoch();
             unfinished.withdraw(member, failed, failure);
-        }
-        if (reason == FailureReason.ACK_TIMEOUT && !member.group().ordersAcrossMembers()) {
-            deferNeighbours(member, failed, unfinished);
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -62,6 +63,41 @@ class PoisonSimulationTest {
         world.pass(5_000);
 
         assertThat(repaired.news()).containsExactly("poison");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROUND_ROBIN_PER_GROUP", "KEY_SHARED"})
+    void aWindowFullOfUnansweredJobsMakesRoomForOthersOnAnyNode(StrategyName strategy) {
+        for (String node : List.of("n1", "n2", "n3")) {
+            GroupSettings settings =
+                    settings(strategy, OfflineMembers.SKIP)
+                            .withRetry(new RetryPolicy(1_000, 0, 60_000, null));
+            ClusterWorld world = new ClusterWorld(1, 2, settings, true, "n1", "n2", "n3");
+            Supplier<ClusterClient> connect =
+                    () ->
+                            new ClusterClient(world.box(node).node, 0, "w")
+                                    .stuck()
+                                    .connect(32, 3_600);
+            ClusterClient worker = connect.get().subscribe(FILTER, 1);
+            ClusterClient device = world.box("n1").client(0, "device");
+            world.pass(1_000);
+            for (int key = 0; key <= 40; key++) {
+                device.publish("k/" + key, 1, key < 40 ? "bad" : "good");
+            }
+
+            int timeouts = 0;
+            for (int step = 0; step < 600 && !worker.received.contains("good"); step++) {
+                if (worker.isClosed()) {
+                    timeouts++;
+                    world.pass(200);
+                    worker = connect.get();
+                }
+                world.pass(100);
+            }
+
+            assertThat(worker.received).as(node).contains("good");
+            assertThat(timeouts).as(node).isLessThanOrEqualTo(4);
+        }
     }
 
     private static GroupSettings settings(StrategyName strategy, OfflineMembers offline) {
