@@ -43,14 +43,15 @@ class JobDeadlineTest {
         assertThat(world.status().jobs().jobTimeMicros()).isBetween(350_000L, 450_000L);
     }
 
-    @Test
-    void unansweredJobsDoNotKeepOthersFromAWorker() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
-        world.publish(40, "bad");
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
+    void unansweredJobsDoNotKeepOthersFromAWorker(SubscriptionType type) {
+        world.declare(type, 1, StreamWorld.policy(1_000, 3));
+        world.publish(1, StreamWorld.keys(40));
         world.publish(10, "good");
         List<String> done = new ArrayList<>();
         StreamClient a = null;
-        for (int second = 0; second < 8; second++) {
+        for (int second = 0; second < 12; second++) {
             if (a == null || a.closed) {
                 a = world.consumer("a", 32);
                 a.work(

@@ -18,9 +18,6 @@ final class Delivery implements JobListener {
     /** The seconds that its message had left when it was sent; negative if it does not expire. */
     long expiry = -1;
 
-    /** It ended with a timeout, its own or that of another job of its consumer. */
-    boolean timedOut;
-
     boolean ended;
 
     /** Neighbours in the order of sending. */

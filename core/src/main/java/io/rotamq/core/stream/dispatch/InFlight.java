@@ -7,6 +7,7 @@ import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,14 +73,13 @@ final class InFlight {
             }
             case TIMED_OUT, UNRESPONSIVE -> {
                 context.count(SubscriptionCounter.TIMED_OUT);
-                delivery.timedOut = true;
+
                 delivery.dispatcher.retries.awaitLateAnswer(delivery);
                 fail(delivery, FailureReason.ACK_TIMEOUT, result);
             }
             case STALLED -> {
-                delivery.timedOut = true;
                 delivery.dispatcher.retries.awaitLateAnswer(delivery);
-                releaseUncharged(delivery);
+                releaseUncharged(delivery, true);
             }
             case LOST, RETURNED, EVICTED -> lost(delivery, result);
             case UNSENT -> unsent(delivery);
@@ -128,15 +128,25 @@ final class InFlight {
             fail(delivery, FailureReason.DISCONNECTED, result);
             return;
         }
-        delivery.timedOut = result.kind() == JobResult.Kind.EVICTED;
-        releaseUncharged(delivery);
+        releaseUncharged(delivery, result.kind() == JobResult.Kind.EVICTED);
     }
 
-    private static void releaseUncharged(Delivery delivery) {
-        if (delivery.dispatcher.isRetained(delivery.offset)) {
-            delivery.dispatcher.reader.cursor.endAttempt(delivery.offset, false);
+    /**
+     * Jobs that time out together again and again may all be bad, and would fill every new window.
+     * They back off where other jobs may pass them.
+     */
+    private void releaseUncharged(Delivery delivery, boolean afterTimeout) {
+        PartitionDispatcher dispatcher = delivery.dispatcher;
+        if (!dispatcher.isRetained(delivery.offset)) {
+            dispatcher.finish(delivery);
+            return;
         }
-        delivery.dispatcher.release(delivery);
+        int deliveries = dispatcher.reader.cursor.endAttempt(delivery.offset, false).deliveries();
+        boolean passable =
+                delivery.key != null || context.definition().type() == SubscriptionType.SHARED;
+        dispatcher.retries.releaseAfter(
+                delivery,
+                afterTimeout && passable ? context.policy().retry().delayAfter(deliveries) : 0);
     }
 
     private void unsent(Delivery delivery) {

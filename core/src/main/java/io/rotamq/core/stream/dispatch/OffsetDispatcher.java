@@ -23,9 +23,6 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** A consumer still has a delivery from an earlier leader. */
     private boolean held;
 
-    /** The last delivery was the retry of a timeout. */
-    private boolean retriedLast;
-
     OffsetDispatcher(
             SubscriptionContext context,
             PartitionReader reader,
@@ -41,20 +38,11 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         for (int i = 0; i < QUANTUM; i++) {
-            if (!(failed.isEmpty()
-                    ? sendNext()
-                    : (isTurnOfUnread() && sendNext()) || resend(failed.element()))) {
+            if (!(failed.isEmpty() ? sendNext() : resend(failed.element()))) {
                 return false;
             }
         }
         return true;
-    }
-
-    /** Without an order to keep, jobs that time out must not fill every window again. */
-    private boolean isTurnOfUnread() {
-        return retriedLast
-                && failed.element().timedOut
-                && context.definition().type() == SubscriptionType.SHARED;
     }
 
     private boolean sendNext() {
@@ -68,7 +56,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         reader.cursor.take();
-        retriedLast = false;
+
         send(record, consumer, null);
         return true;
     }
@@ -89,7 +77,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         removeRetry();
-        retriedLast = last.timedOut;
+
         send(record, consumer, null);
         return true;
     }
