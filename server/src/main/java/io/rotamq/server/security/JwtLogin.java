@@ -91,7 +91,7 @@ final class JwtLogin {
      * are fetched, and then {@code again} runs instead of {@code then}.
      */
     void prepare(String token, Runnable again, Runnable then) {
-        if (verifier.verify(token).equals(JwtVerifier.UNKNOWN_KEY) && remote != null) {
+        if (lacksKey(token) && remote != null) {
             var _ =
                     remote.request()
                             .whenComplete(
@@ -102,6 +102,15 @@ final class JwtLogin {
         } else {
             then.run();
         }
+    }
+
+    /** Keys fetched since the last poll count, or the token would use up a fetch for nothing. */
+    private boolean lacksKey(String token) {
+        if (!verifier.verify(token).equals(JwtVerifier.UNKNOWN_KEY)) {
+            return false;
+        }
+        adoptRemoteKeys();
+        return verifier.verify(token).equals(JwtVerifier.UNKNOWN_KEY);
     }
 
     private synchronized void adoptRemoteKeys() {
