@@ -37,6 +37,8 @@ class SettingsTest {
                     entry("storage.sync", "os"),
                     entry("storage.reserve", "2GiB"),
                     entry("storage.queue", "2MiB"),
+                    entry("storage.queues.max-bytes", "1GiB"),
+                    entry("storage.queues.resident-messages", "10"),
                     entry("storage.write-buffers", "16MiB"),
                     entry("storage.block-cache", "2MiB"),
                     entry("storage.cold.directory", "archive"),
