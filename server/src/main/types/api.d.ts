@@ -19,6 +19,8 @@ declare namespace Api {
     sessions: number;
     backlog: number;
     "memory-bytes": number;
+    "disk-bytes": number | null;
+    "disk-limit": number | null;
     counters: Counts;
     dropped: Counts;
   }
@@ -52,6 +54,11 @@ declare namespace Api {
     acknowledged: number;
     refused: number;
     redispatched: number;
+  }
+  interface Disk {
+    messages: number;
+    bytes: number;
+    quota: number;
   }
   interface GroupId {
     share: string;
@@ -92,6 +99,7 @@ declare namespace Api {
     members: number;
   }
   interface Group extends GroupBase {
+    disk?: Disk;
     members: Member[];
     settings: object;
     strategies: string[];
@@ -155,6 +163,7 @@ declare namespace Api {
   }
 
   interface Client<Subscriptions> {
+    "rate-limited"?: boolean | null;
     "client-id": string;
     node: string;
     connected: boolean;
@@ -176,6 +185,7 @@ declare namespace Api {
     "disconnect-reason"?: string | null;
     "disconnect-detail"?: string | null;
     "queued-bytes"?: number;
+    disk?: Disk | null;
     traffic?: Counts | null;
     drops?: Counts | null;
     refusals?: Refusal[];

@@ -75,6 +75,8 @@ components:
         backlog: {type: integer, description: Includes the lag of durable groups.}
         memory-bytes: {type: integer}
         memory-limit: {type: integer}
+        disk-bytes: {type: [integer, "null"], description: Queued messages that were moved to disk.}
+        disk-limit: {type: [integer, "null"], description: The value of storage.queues.max-bytes.}
         counters: {$ref: "#/components/schemas/Counts"}
         dropped: {$ref: "#/components/schemas/Counts"}
     NodeStatus:

@@ -84,3 +84,15 @@ test("switches shared subscriptions off for all groups, resets that, and traces 
   await eventually(() => column("Event"), ["refuse"]);
   await api("DELETE", `/traces/${id}`);
 });
+
+// A prepared response: filling the broker's memory would slow the other tests.
+test("shows the part of a backlog that is on disk", async (t) => {
+  const client = await connect(t, "pager");
+  await client.subscribeAsync("$share/paged/p", { qos: 1 });
+  const disk = { messages: 1200, bytes: 2 ** 20, quota: 2 ** 22 };
+  const json = { ...(await api("GET", "/group?share=paged")), disk };
+  await page.route("**/api/v1/group?*", (route) => route.fulfill({ json }));
+  t.after(() => page.unrouteAll());
+  await open("group", { share: "paged" });
+  await see("On disk: 1,200 messages in 1 MiB, 25% of its quota");
+});

@@ -29,6 +29,8 @@ const CAUSES = {
   max_attempts: "Out of attempts, with no dead-letter subscriber",
   retention: "Removed from a stream while unacknowledged",
   purged: "An administrator purged the backlog",
+  retained_deleted: "An administrator deleted a retained message",
+  unreadable: "Its page on disk could not be read",
 };
 
 /** @param {Api.Counts} dropped @param {(reason: string) => number | null} [rate] */

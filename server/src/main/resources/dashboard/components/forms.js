@@ -65,6 +65,7 @@ export function form({ label, submit, admin, actions }, ...fields) {
       patch(outcome, (await submit(Object.fromEntries(values), outcome)) ?? null);
     } catch (error) {
       patch(outcome, notice("bad", describeError(error)));
+      outcome.scrollIntoView({ block: "nearest" });
     }
     element.ariaBusy = null;
   };

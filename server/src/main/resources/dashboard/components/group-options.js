@@ -9,9 +9,9 @@ export const DURABLE_TYPES = ["shared", "key_shared", "failover", "exclusive"];
 export const GROUP_OPTIONS = {
   strategy: { label: "Type", hint: "How jobs are divided among members.", choices: DURABLE_TYPES },
   key: { label: "Routing key", hint: "client-id, topic, topic-level:N or user-property:NAME." },
-  "max-inflight": { label: "Jobs per member", hint: "In flight at once. 0: the session's window." },
-  "ack-timeout": { label: "Acknowledgement timeout", hint: "How long a job may take. 0: no limit." },
-  "max-attempts": { label: "Attempts", hint: "Failures before a job is a dead letter. 0: no limit." },
+  "max-inflight": { label: "Jobs per member", hint: "In flight at once.", zero: "the session's window" },
+  "ack-timeout": { label: "Acknowledgement timeout", hint: "How long a job may take.", zero: "no limit" },
+  "max-attempts": { label: "Attempts", hint: "Failures before a job is a dead letter.", zero: "no limit" },
   "on-reject": {
     label: "On rejection",
     hint: "What a negative PUBACK does.",
@@ -33,8 +33,8 @@ export const GROUP_OPTIONS = {
     choices: ["skip", "keep"],
   },
   "max-members": { label: "Maximum members" },
-  "backlog.max-messages": { label: "Backlog messages", hint: "At most." },
-  "backlog.max-bytes": { label: "Backlog size", hint: "At most." },
+  "backlog.max-messages": { label: "Backlog messages", hint: "At most. A backlog on disk can exceed the default." },
+  "backlog.max-bytes": { label: "Backlog size", hint: "At most. A backlog on disk can exceed the default." },
   "backlog.max-lane-messages": { label: "Backlog per key", hint: "At most, for key_shared." },
   "backlog.overflow": { label: "Full backlog", choices: ["slow", "drop_oldest", "reject_new"] },
   "backlog.high-water": { label: "High-water mark", hint: "Publishers are slowed above it." },

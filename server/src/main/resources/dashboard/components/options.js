@@ -5,7 +5,7 @@ import { NONE } from "../lib/format.js";
 import { checkbox, field, input, select } from "./forms.js";
 import { name, properties } from "./widgets.js";
 
-/** @typedef {{ label: string, hint?: string, choices?: string[], required?: boolean }} Option */
+/** @typedef {{ label: string, hint?: string, zero?: string, choices?: string[], required?: boolean }} Option `zero` says what 0 means */
 /** @typedef {Record<string, Option>} Options by dotted key */
 /** @typedef {Record<string, string | number | boolean | string[]>} Values by dotted key */
 
@@ -27,7 +27,10 @@ export function flatten(tree, prefix = "") {
 /** @param {Options} options @param {Values} values */
 export function optionList(options, values) {
   const list = properties(
-    present(options, values).map(([key, { label }]) => [label, name([values[key]].flat().join("\n") || NONE)]),
+    present(options, values).map(([key, { label, zero }]) => {
+      const text = [values[key]].flat().join("\n");
+      return [label, zero && /^0s?$/.test(text) ? zero : name(text || NONE)];
+    }),
   );
   return h("div.padded", list);
 }
@@ -39,7 +42,8 @@ export function optionList(options, values) {
  * @returns {Child}
  */
 export function optionFields(options, values) {
-  const fields = present(options, values).map(([key, { label, hint, choices, required }]) => {
+  const fields = present(options, values).map(([key, { label, zero, choices, required, ...option }]) => {
+    const hint = [option.hint, zero && `0: ${zero}.`].filter(Boolean).join(" ");
     const value = values[key];
     if (typeof value === "boolean") return h("div", checkbox(label, key, value), h("small", hint));
     if (Array.isArray(value))

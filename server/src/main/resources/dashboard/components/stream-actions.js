@@ -9,9 +9,9 @@ import { name } from "./widgets.js";
 
 /** @type {Options} */
 export const RETENTION_OPTIONS = {
-  "retention.max-age": { label: "Maximum age", hint: "Such as 7d. 0: no limit." },
-  "retention.max-bytes": { label: "Maximum size", hint: "Such as 10GiB. 0: no limit." },
-  "retention.max-messages": { label: "Maximum messages", hint: "In all partitions. 0: no limit." },
+  "retention.max-age": { label: "Maximum age", hint: "Such as 7d.", zero: "no limit" },
+  "retention.max-bytes": { label: "Maximum size", hint: "Such as 10GiB.", zero: "no limit" },
+  "retention.max-messages": { label: "Maximum messages", hint: "In all partitions.", zero: "no limit" },
   "retention.until-acknowledged": { label: "Until acknowledged", hint: "Remove what every group has acknowledged." },
 };
 

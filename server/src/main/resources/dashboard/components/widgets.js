@@ -2,7 +2,7 @@
 /** @import { Child } from "../lib/dom.js" */
 /** @import { Query } from "../lib/url.js" */
 import { h } from "../lib/dom.js";
-import { number, truncate } from "../lib/format.js";
+import { bytes, number, plural, truncate } from "../lib/format.js";
 import { viewUrl } from "../lib/url.js";
 
 /** @typedef {"good" | "warn" | "bad" | "info" | "neutral"} Tone */
@@ -37,6 +37,18 @@ export function stat(label, value, detail, tone = "neutral") {
     h("strong", text),
     h("small", detail),
   );
+}
+
+/**
+ * The part of a queue that is on disk; nothing while all of it is in memory.
+ * @param {Api.Disk | null | undefined} disk
+ */
+export function diskNotice(disk) {
+  if (!disk?.messages) return null;
+  const share = disk.quota
+    ? `, ${Math.round((100 * disk.bytes) / disk.quota)}% of its quota of ${bytes(disk.quota)}`
+    : "";
+  return notice("info", `On disk: ${plural(disk.messages, "message")} in ${bytes(disk.bytes)}${share}`);
 }
 
 /** @param {string} text @param {Tone} [tone] */

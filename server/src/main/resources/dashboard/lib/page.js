@@ -57,7 +57,8 @@ export class Page {
       await this.#load(async (path, query) => {
         const body = await request("GET", path, { query, signal });
         signal.throwIfAborted();
-        result.unreachable.push(...(body.unreachable ?? []));
+        // A node of an older release has no history, but its figures are in the view.
+        if (!path.startsWith("/history")) result.unreachable.push(...(body.unreachable ?? []));
         return body;
       });
     } catch (error) {

@@ -8,6 +8,7 @@ import { table } from "../components/table.js";
 import {
   badge,
   card,
+  diskNotice,
   empty,
   heading,
   link,
@@ -40,7 +41,7 @@ export function clientsView(page) {
   const list = new PagedList(
     page,
     "Clients",
-    select("state", { "": "Any state", connected: "Connected", offline: "Offline" }),
+    select("state", { "": "Any state", connected: "Connected", offline: "Offline", "rate-limited": "Rate-limited" }),
   );
   const refusals = h("div");
   page.poll(3000, async (get) => {
@@ -71,8 +72,9 @@ function clientsTable(clients) {
   });
 }
 
-/** @param {{ connected: boolean }} client */
-function clientState({ connected }) {
+/** @param {Api.Client<unknown>} client */
+function clientState({ connected, "rate-limited": limited }) {
+  if (connected && limited) return badge("Rate-limited", "warn");
   return connected ? badge("Connected", "good") : badge("Offline");
 }
 
@@ -100,6 +102,7 @@ export function clientView(page) {
         deleteButton(id),
       ),
       subscribeRefused(client),
+      diskNotice(client.disk),
       h("div.stats", clientStats(client)),
       card("Subscriptions", subscriptionsTable(client.subscriptions)),
       h(

@@ -8,7 +8,7 @@ import { GROUP_OPTIONS } from "../components/group-options.js";
 import { flatten, optionList } from "../components/options.js";
 import { PagedList } from "../components/paged-list.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
-import { badge, bar, card, empty, heading, link, linkButton, name, stat } from "../components/widgets.js";
+import { badge, bar, card, diskNotice, empty, heading, link, linkButton, name, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, duration, number } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
@@ -49,7 +49,13 @@ export function groupView(page) {
     const rates = group.members.filter((each) => each.connected).map((each) => [each["client-id"], rate(each)]);
     deliveries.add([[TOTAL, total], ...rates]);
     backlog.add([["Messages", group.waiting.messages]]);
-    patch(top, groupHeading(group, page), groupProblems(group).map(problemNotice), groupStats(group, total));
+    patch(
+      top,
+      groupHeading(group, page),
+      groupProblems(group).map(problemNotice),
+      diskNotice(group.disk),
+      groupStats(group, total),
+    );
     patch(bottom, details(group));
     /** @param {Api.Member} member */
     const shareBar = (member) => {

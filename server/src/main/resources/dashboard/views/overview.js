@@ -45,7 +45,11 @@ export function overviewView(page) {
       stat("Dropped / s", dropRate, `${number(sum(Object.values(dropped)))} since start`, dropRate ? "bad" : "neutral"),
       stat("Backlog", overview.backlog, `in ${plural(overview.groups, "group")}`),
       stat("Connections", overview.connections, plural(overview.sessions, "session")),
-      stat("Queue memory", bytes(overview["memory-bytes"]), `on ${plural(nodes.length, "node")}`),
+      stat(
+        "Queue memory",
+        bytes(overview["memory-bytes"]),
+        overview["disk-limit"] ? `and ${bytes(overview["disk-bytes"])} on disk` : `on ${plural(nodes.length, "node")}`,
+      ),
     );
     const [sent, redispatched] = [rate("publishes_sent"), rate("shared_redispatched")];
     messages.add(messageRates({ received: incoming, sent, redispatched, dropped: dropRate }));

@@ -67,4 +67,29 @@ class OverviewTest {
             assertThat(api.status("GET", "/history?share=g")).isEqualTo(400);
         }
     }
+
+    @Test
+    void showsHowMuchOfTheQueuesIsOnDisk(@TempDir Path data) {
+        try (ApiBroker api =
+                new ApiBroker(
+                        "storage.enabled=true",
+                        "node.data=" + data,
+                        "limits.memory=16MiB",
+                        "storage.queues.max-bytes=1GiB")) {
+            api.worker("w", "$share/g/jobs");
+            api.call("POST", "/client/disconnect?id=w", "");
+            assertThat(api.get("/overview").path("disk-bytes").asLong()).isZero();
+            for (int i = 0; i < 200; i++) {
+                api.call(
+                        "POST",
+                        "/publish",
+                        "{'topic':'jobs','payload':'" + "x".repeat(100_000) + "'}");
+            }
+            ApiBroker.eventually(
+                    () ->
+                            assertThat(api.get("/overview").path("disk-bytes").asLong())
+                                    .isPositive());
+            assertThat(api.get("/overview").path("disk-limit").asLong()).isEqualTo(1L << 30);
+        }
+    }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The caller's identity, and the counters and health of all nodes. */
 public final class OverviewRoutes implements ApiModule {
@@ -35,6 +36,7 @@ public final class OverviewRoutes implements ApiModule {
     private final long memoryLimit;
     private final NodeQuery<Boolean, NodeStatus> status;
 
+    /** A node of an older release reports nothing about its disk. */
     record NodeStatus(
             String node,
             String version,
@@ -46,6 +48,8 @@ public final class OverviewRoutes implements ApiModule {
             long backlog,
             long memoryBytes,
             long memoryLimit,
+            @Nullable Long diskBytes,
+            @Nullable Long diskLimit,
             Map<String, Long> counters,
             Map<String, Long> dropped) {}
 
@@ -98,6 +102,8 @@ public final class OverviewRoutes implements ApiModule {
         view.put("backlog", all.stream().mapToLong(NodeStatus::backlog).sum());
         view.put("memory-bytes", all.stream().mapToLong(NodeStatus::memoryBytes).sum());
         view.put("memory-limit", all.stream().mapToLong(NodeStatus::memoryLimit).sum());
+        view.put("disk-bytes", sumKnown(all.stream().map(NodeStatus::diskBytes)));
+        view.put("disk-limit", sumKnown(all.stream().map(NodeStatus::diskLimit)));
         view.put("counters", sum(all.stream().map(NodeStatus::counters)));
         view.put("dropped", sum(all.stream().map(NodeStatus::dropped)));
         view.put("nodes", all);
@@ -117,6 +123,10 @@ public final class OverviewRoutes implements ApiModule {
         view.put("nodes", answers.byNode().values());
         view.put("unreachable", answers.unreachable());
         return view;
+    }
+
+    private static long sumKnown(Stream<@Nullable Long> parts) {
+        return parts.mapToLong(part -> part == null ? 0 : part).sum();
     }
 
     private static Map<String, Long> sum(Stream<Map<String, Long>> parts) {
@@ -149,6 +159,8 @@ public final class OverviewRoutes implements ApiModule {
                 load.backlog(),
                 node.memoryUsed(),
                 memoryLimit,
+                node.pageBudget().used(),
+                node.pageBudget().limit(),
                 counters,
                 dropped);
     }

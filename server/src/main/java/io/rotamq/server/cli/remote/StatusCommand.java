@@ -30,6 +30,7 @@ final class StatusCommand extends GroupsCommand.JsonApiCommand {
                 "sessions",
                 "backlog",
                 "memory-bytes",
+                "disk-bytes",
                 "health");
         printLine("");
         JsonTables.fields(answer, context.out(), "groups", "retained");
