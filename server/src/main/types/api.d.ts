@@ -190,6 +190,13 @@ declare namespace Api {
     drops?: Counts | null;
     refusals?: Refusal[];
   }
+  interface Ban {
+    kind: string;
+    value: string;
+    reason: string;
+    "created-at": string;
+    until: string | null;
+  }
   interface Refusal {
     time: string;
     operation: string;

@@ -1,7 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "../support/broker.js";
-import { card, checkLayout, column, eventually, field, link, open, property, see, stat } from "../support/page.js";
+import {
+  card,
+  checkLayout,
+  column,
+  confirm,
+  eventually,
+  field,
+  link,
+  open,
+  property,
+  see,
+  stat,
+} from "../support/page.js";
 
 test("finds a client by its user, and shows its traffic, its refusal and why it left", async (t) => {
   const meter = await connect(t, "meter-7", { username: "plant-north", properties: { sessionExpiryInterval: 600 } });
@@ -23,4 +35,16 @@ test("finds a client by its user, and shows its traffic, its refusal and why it 
   await see("tcp_closed", card("Connection"));
   await checkLayout("client-offline");
   await api("DELETE", "/client?id=meter-7");
+});
+
+test("bans a client from its page, and lifts the ban", async (t) => {
+  const client = await connect(t, "noisy");
+  await open("client", { id: "noisy" });
+  await confirm("Ban", { Duration: "1h", Reason: "floods <b>alarms</b>" });
+  await eventually(() => client.connected, false);
+  await assert.rejects(connect(t, "noisy"), /banned/i);
+  await see("floods <b>alarms</b>", card("Bans"));
+  await checkLayout("bans");
+  await confirm("Lift");
+  assert.ok((await connect(t, "noisy")).connected);
 });

@@ -1,4 +1,5 @@
 /** @import { Page } from "../lib/page.js" */
+import { banButton, bansCard } from "../components/bans.js";
 import { actionButton, change } from "../components/dialogs.js";
 import { dropsTable } from "../components/drops.js";
 import { select } from "../components/forms.js";
@@ -43,17 +44,21 @@ export function clientsView(page) {
     "Clients",
     select("state", { "": "Any state", connected: "Connected", offline: "Offline", "rate-limited": "Rate-limited" }),
   );
-  const refusals = h("div");
+  const [refusals, bans] = [h("div"), h("div.stack")];
   page.poll(3000, async (get) => {
     const none = empty("No clients yet", "Connect any MQTT 3.1.1 or 5 client:", "mosquitto_sub -i demo -t 'demo/#'");
     list.show(await get("/clients", list.query), clientsTable, none);
     /** @type {{ items: Api.Refusal[] }} */
     const { items } = await get("/refusals", { search: list.search, limit: 20 });
     patch(refusals, refusalsTable(items));
+    /** @type {{ items: Api.Ban[] }} */
+    const banned = await get("/bans");
+    patch(bans, bansCard(banned.items, page));
   });
   return [
-    heading("Clients", "Connected clients and offline sessions. Search by client id or user."),
+    heading("Clients", "Connected clients and offline sessions. Search by client id or user.", banButton()),
     list.element,
+    bans,
     card("Recent refusals", refusals),
   ];
 }
@@ -99,6 +104,7 @@ export function clientView(page) {
         linkButton("Explain", "explain", { client: id }),
         linkButton("Trace", "traces", { client: id }),
         client.connected && disconnectButton(id),
+        banButton(id),
         deleteButton(id),
       ),
       subscribeRefused(client),

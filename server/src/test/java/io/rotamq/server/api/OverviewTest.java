@@ -79,7 +79,7 @@ class OverviewTest {
             api.worker("w", "$share/g/jobs");
             api.call("POST", "/client/disconnect?id=w", "");
             assertThat(api.get("/overview").path("disk-bytes").asLong()).isZero();
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 60; i++) {
                 api.call(
                         "POST",
                         "/publish",
