@@ -74,14 +74,7 @@ final class StoredForwarding {
         Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered.accept(verdict));
         if (owner == null || router.hasEnded(clientId)) {
             reply.accept(Frame.Verdict.UNSTORABLE);
-        } else if (router.peers.isReachable(owner.holder())) {
-            sender.push(
-                    loop.unsolicitedRequest(owner.holder()),
-                    messages,
-                    answer -> reply.accept(answer.verdict()));
-        } else if (!owner.holder().equals(router.peers.self())
-                || !router.onShardOf(
-                        clientId, shard -> shard.inbound.deliverForwarded(messages, reply))) {
+        } else if (!send(owner, messages, reply)) {
             boolean awaited =
                     router.peers.isLive(owner.holder())
                             || router.peers.isReplicated(owner)
@@ -90,20 +83,46 @@ final class StoredForwarding {
         }
     }
 
-    private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
-        if (!router.owners.hasSnapshot() || router.cluster.isOutdated()) {
-            loop.execute(() -> outcome.accept(PageForwarding.Outcome.RETRY));
-            return;
+    /** False if the owner cannot be reached; otherwise any shard may call {@code reply}. */
+    private boolean send(
+            SessionOwners.Known owner, SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
+        if (router.peers.isReachable(owner.holder())) {
+            sender.push(
+                    loop.unsolicitedRequest(owner.holder()),
+                    messages,
+                    answer -> reply.accept(answer.verdict()));
+            return true;
         }
-        send(
-                page,
-                verdict ->
-                        outcome.accept(
-                                switch (verdict) {
-                                    case ACCEPTED -> PageForwarding.Outcome.ACCEPTED;
-                                    case UNSTORABLE -> PageForwarding.Outcome.GONE;
-                                    default -> PageForwarding.Outcome.RETRY;
-                                }));
+        return owner.holder().equals(router.peers.self())
+                && router.onShardOf(
+                        messages.session().clientId(),
+                        shard -> shard.inbound.deliverForwarded(messages, reply));
+    }
+
+    /** Pages wait for as long as the registry names an owner, since its node may return. */
+    private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
+        String clientId = page.session().clientId();
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        Runnable retry =
+                () ->
+                        loop.schedule(
+                                INTERVAL_MILLIS,
+                                () -> outcome.accept(PageForwarding.Outcome.RETRY));
+        Consumer<Frame.Verdict> answered =
+                verdict -> {
+                    switch (verdict) {
+                        case ACCEPTED -> outcome.accept(PageForwarding.Outcome.ACCEPTED);
+                        case UNSTORABLE -> outcome.accept(PageForwarding.Outcome.REFUSED);
+                        default -> retry.run();
+                    }
+                };
+        if (!router.owners.hasSnapshot() || router.cluster.isOutdated()) {
+            retry.run();
+        } else if (owner == null || router.hasEnded(clientId)) {
+            loop.execute(() -> outcome.accept(PageForwarding.Outcome.GONE));
+        } else if (!send(owner, page, verdict -> loop.execute(() -> answered.accept(verdict)))) {
+            retry.run();
+        }
     }
 
     private final class Forwarder {

@@ -29,10 +29,10 @@ public final class PageForwarding {
     private static final int MAXIMUM_IN_FLIGHT = 16;
 
     /**
-     * How long a session must be missing before its messages are dropped: views of the registry
-     * lag.
+     * How long a session must be missing before its messages are dropped: a wiped registry is
+     * refilled.
      */
-    private static final long GONE_MILLIS = 10_000;
+    private static final long GONE_MILLIS = 3_000;
 
     /** After so long without an accepted batch, the owner may stop waiting for the rest. */
     private static final long LATE_MILLIS = 10_000;
@@ -48,7 +48,10 @@ public final class PageForwarding {
     /** How a batch ended. */
     public enum Outcome {
         ACCEPTED,
+        /** To be sent again; the transport has waited a little. */
         RETRY,
+        /** The owner has a later session of the client. */
+        REFUSED,
         /** The session exists nowhere. */
         GONE
     }
@@ -217,14 +220,16 @@ public final class PageForwarding {
             acceptedAt = outcome == Outcome.ACCEPTED ? now : acceptedAt;
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
             boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
-            if (gone || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
+            if (gone
+                    || outcome == Outcome.REFUSED
+                    || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
                 active--;
                 queue().close(DropReason.SESSION_ENDED);
             } else if (outcome == Outcome.ACCEPTED) {
                 queue().remove(queue().last(), page);
-                queue().schedule();
             }
-            end(outcome == Outcome.ACCEPTED ? Stage.IDLE : Stage.BACKING_OFF);
+            queue().schedule();
+            end(outcome == Outcome.GONE ? Stage.BACKING_OFF : Stage.IDLE);
         }
 
         private void end(Stage next) {

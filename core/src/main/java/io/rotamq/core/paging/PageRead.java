@@ -69,6 +69,9 @@ final class PageRead implements Store.Reading {
                         queue.schedule();
                     }
                     run.reading = false;
+                    if (run.requestedAgain) {
+                        queue.request(run);
+                    }
                     pager.readFinished();
                 });
     }

@@ -28,6 +28,9 @@ public final class PageRun {
     /** Whether a read is queued or in progress. */
     boolean reading;
 
+    /** Whether another read was requested meanwhile. */
+    boolean requestedAgain;
+
     /** Whether its record is out of date. */
     boolean changed;
 

@@ -291,9 +291,10 @@ public final class PagedQueue<T> {
         run.record(owner, boundary).put(pager.journal().record());
     }
 
-    /** Asks for a call of {@link Host#read}, unless one is due or the run is empty. */
+    /** Asks for a call of {@link Host#read}, unless the run is empty. */
     public void request(PageRun run) {
         ReadFailure failure = run.failure;
+        run.requestedAgain = run.reading;
         if (!run.reading && !run.isEmpty() && (failure == null || !failure.isWaiting())) {
             run.reading = true;
             pager.read(new PageRead(this, run));
