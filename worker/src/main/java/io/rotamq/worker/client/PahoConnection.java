@@ -148,7 +148,15 @@ final class PahoConnection implements MqttConnection {
             LOG.log(Level.DEBUG, "The last PUBLISH was not sent", e);
         }
         try {
-            client.disconnectForcibly(0, DISCONNECT_MILLIS, client.isConnected());
+            // A forced disconnect that sends the packet always takes its whole timeout.
+            if (client.isConnected()) {
+                client.disconnect(0).waitForCompletion(DISCONNECT_MILLIS);
+            }
+        } catch (MqttException e) {
+            LOG.log(Level.DEBUG, "The DISCONNECT was not sent", e);
+        }
+        try {
+            client.disconnectForcibly(0, 0, false);
             client.close();
         } catch (MqttException e) {
             LOG.log(Level.DEBUG, "Closing the client failed", e);
