@@ -160,7 +160,7 @@ public final class Node {
                 cluster == null
                         ? PresenceDirectory.standalone(
                                 shared.ports().store(), shared.ports().clock(), ports)
-                        : cluster.watchPresence(ports);
+                        : PresenceDirectory.of(cluster, ports);
         for (Shard shard : shards) {
             shard.lifecycle()
                     .presence(new ShardPresence(shard.loop(), shard.pipeline(), directory));

@@ -13,7 +13,6 @@ import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.presence.PresenceDirectory;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryAnnouncer;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,12 +107,9 @@ public final class Cluster {
         watcher.ruleListener = listener;
     }
 
-    /** Follows the cluster's presence records; before {@link #start}. */
-    public PresenceDirectory watchPresence(ToIntFunction<String> listenerPorts) {
-        PresenceDirectory directory =
-                new PresenceDirectory(ports.registry(), new ClusterPresence(this), listenerPorts);
-        watcher.presence = directory;
-        return directory;
+    /** Gives presence every entry and change of the registry; before {@link #start}. */
+    public void presenceWatcher(Registry.Watcher presence) {
+        watcher.presence = presence;
     }
 
     /** Gives streams every entry and change of the registry; before {@link #start}. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.presence;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.presence.PresenceRecord.Holder;
@@ -35,7 +36,7 @@ public final class PresenceDirectory implements Registry.Watcher {
     private volatile boolean current;
 
     /** The processes that may hold records. */
-    public interface Nodes {
+    interface Nodes {
         String self();
 
         long incarnation();
@@ -74,7 +75,15 @@ public final class PresenceDirectory implements Registry.Watcher {
         return directory;
     }
 
-    public PresenceDirectory(Registry registry, Nodes nodes, ToIntFunction<String> ports) {
+    /** Before the node joins its cluster. */
+    public static PresenceDirectory of(Cluster cluster, ToIntFunction<String> ports) {
+        PresenceDirectory directory =
+                new PresenceDirectory(cluster.ports().registry(), new ClusterNodes(cluster), ports);
+        cluster.presenceWatcher(directory);
+        return directory;
+    }
+
+    private PresenceDirectory(Registry registry, Nodes nodes, ToIntFunction<String> ports) {
         this.registry = registry;
         this.nodes = nodes;
         this.ports = ports;

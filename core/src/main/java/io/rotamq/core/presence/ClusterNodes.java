@@ -1,13 +1,13 @@
-package io.rotamq.core.cluster;
+package io.rotamq.core.presence;
 
-import io.rotamq.core.presence.PresenceDirectory;
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RendezvousHash;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The cluster's nodes as holders of presence records. Any thread. */
-record ClusterPresence(Cluster cluster) implements PresenceDirectory.Nodes {
+record ClusterNodes(Cluster cluster) implements PresenceDirectory.Nodes {
     @Override
     public String self() {
         return cluster.ports().node();
