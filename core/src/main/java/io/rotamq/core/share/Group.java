@@ -8,6 +8,7 @@ import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
+import io.rotamq.core.workload.PendingCounts;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

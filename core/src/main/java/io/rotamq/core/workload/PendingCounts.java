@@ -1,4 +1,4 @@
-package io.rotamq.core.share;
+package io.rotamq.core.workload;
 
 import io.rotamq.core.strategy.Message;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
  * it. Any shard adds, and the owner shard removes. QoS 0 is counted apart, because it needs no
  * credit and so need not wait behind QoS 1 and 2.
  */
-final class PendingCounts {
+public final class PendingCounts {
     private static final AtomicIntegerFieldUpdater<PendingCounts> QOS0 =
             AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "qos0");
     private static final AtomicIntegerFieldUpdater<PendingCounts> QOS1_AND_2 =
@@ -23,33 +23,33 @@ final class PendingCounts {
     private volatile long oldestMillis;
     private volatile int readyQueues;
 
-    int messages() {
+    public int messages() {
         return qos1And2 + qos0;
     }
 
     /** The messages that one of this QoS would queue behind. */
-    int messages(int qos) {
+    public int messages(int qos) {
         return qos == 0 ? qos0 : qos1And2;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    void add(Message message) {
+    public void add(Message message) {
         addMessages(message.qos(), 1);
         BYTES.addAndGet(this, message.size());
     }
 
     /** Counts messages on disk, all as of QoS 1; negative when they leave. */
-    void addPaged(long messages, long size) {
+    public void addPaged(long messages, long size) {
         addMessages(1, (int) messages);
         if (BYTES.addAndGet(this, size) == 0) {
             measured(0, 0);
         }
     }
 
-    void remove(Message message) {
+    public void remove(Message message) {
         int messagesLeft = addMessages(message.qos(), -1);
         long bytesLeft = BYTES.addAndGet(this, -message.size());
         assert messagesLeft >= 0 && bytesLeft >= 0
@@ -60,16 +60,16 @@ final class PendingCounts {
     }
 
     /** The age of the oldest message when it was last measured. */
-    long oldestMillis() {
+    public long oldestMillis() {
         return oldestMillis;
     }
 
     /** How many queues then waited for nothing but a member. */
-    int readyQueues() {
+    public int readyQueues() {
         return readyQueues;
     }
 
-    void measured(long oldest, int ready) {
+    public void measured(long oldest, int ready) {
         oldestMillis = oldest;
         readyQueues = ready;
     }
