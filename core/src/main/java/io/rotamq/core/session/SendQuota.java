@@ -9,13 +9,21 @@ import io.rotamq.core.strategy.Window;
  * the session's shard.
  */
 final class SendQuota {
-    private final Session session;
+    private final Owner owner;
     private final Window window = new Window();
     private int limit;
     private int spare;
 
-    SendQuota(Session session) {
-        this.session = session;
+    /** The session of the connection. */
+    interface Owner {
+        boolean isOnline();
+
+        /** The window was full, and has credit again. */
+        void creditAvailable();
+    }
+
+    SendQuota(Owner owner) {
+        this.owner = owner;
     }
 
     Window window() {
@@ -82,12 +90,12 @@ final class SendQuota {
     void release() {
         assert window.free() < limit : "a credit was returned twice";
         if (window.release()) {
-            session.groups.creditAvailable();
+            owner.creditAvailable();
         }
     }
 
     void releaseSpare() {
-        if (session.isOnline()) {
+        if (owner.isOnline()) {
             for (; spare > 0; spare--) {
                 release();
             }

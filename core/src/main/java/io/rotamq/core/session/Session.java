@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * deliveries, and inbound QoS 2 packet identifiers. It stays on the shard that created it; groups
  * on other shards read only what {@link Recipient} exposes.
  */
-public final class Session implements Recipient, LogSubject {
+public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     /** Session Expiry Interval of a session that never expires, in seconds. */
     public static final long NEVER = 0xFFFF_FFFFL;
 
@@ -395,6 +395,11 @@ public final class Session implements Recipient, LogSubject {
     /** Sends the deliveries that were waiting for a commit. */
     public void sendCommitted() {
         outbox.sender.sendCommitted();
+    }
+
+    @Override
+    public void creditAvailable() {
+        groups.creditAvailable();
     }
 
     /** The socket has become writable again. */
