@@ -1,6 +1,7 @@
 package io.rotamq.bench;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -18,7 +19,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;

@@ -1,5 +1,6 @@
 package io.rotamq.bench;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -7,7 +8,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

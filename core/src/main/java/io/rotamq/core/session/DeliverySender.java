@@ -1,6 +1,8 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.flow.SendQuota;
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.Connection;
@@ -14,7 +16,6 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Details;

@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.flow.SendQuota;
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.port.Connection;
@@ -14,7 +16,6 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;

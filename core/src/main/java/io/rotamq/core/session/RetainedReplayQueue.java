@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.retained.RetainedReplay;

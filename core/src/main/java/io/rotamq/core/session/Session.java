@@ -1,6 +1,8 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.flow.SendQuota;
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.Connection;
@@ -18,7 +20,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -8,7 +9,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
-import io.rotamq.core.strategy.Window;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

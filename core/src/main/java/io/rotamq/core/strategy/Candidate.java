@@ -1,7 +1,8 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.flow.InflightLimit;
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Ranked;
-import io.rotamq.core.workload.InflightLimit;
 
 /**
  * A group member as a strategy sees it: its position, grant, key filter and window. Read by any

@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.flow.Window;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

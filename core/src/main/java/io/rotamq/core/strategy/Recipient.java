@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.flow.Window;
 import org.jspecify.annotations.Nullable;
 
 /** The session behind a member, as its group sees it. Read by any shard. */

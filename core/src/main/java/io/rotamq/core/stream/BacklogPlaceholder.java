@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -7,7 +8,6 @@ import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.job.JobHost;
 import io.rotamq.core.job.JobListener;
@@ -15,7 +16,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;

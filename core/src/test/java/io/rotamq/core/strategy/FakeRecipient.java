@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.flow.Window;
 import org.jspecify.annotations.Nullable;
 
 /** A session as a group sees it, with switches. */

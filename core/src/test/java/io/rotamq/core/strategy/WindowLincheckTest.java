@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.flow.Window;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Test;

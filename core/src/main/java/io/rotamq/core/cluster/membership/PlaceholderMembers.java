@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster.membership;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
@@ -11,7 +12,6 @@ import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.strategy.Window;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashMap;
 import java.util.HashSet;

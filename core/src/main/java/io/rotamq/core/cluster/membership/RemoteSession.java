@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster.membership;
 
+import io.rotamq.core.flow.Window;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.share.Group;
@@ -9,7 +10,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Window;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,4 @@
-package io.rotamq.core.session;
-
-import io.rotamq.core.strategy.Window;
+package io.rotamq.core.flow;
 
 /**
  * The send quota of the current connection: how many more QoS 1 and 2 deliveries the client's
@@ -8,43 +6,43 @@ import io.rotamq.core.strategy.Window;
  * can claim it, or spare: held back for this session's own resends and queued messages. Owned by
  * the session's shard.
  */
-final class SendQuota {
+public final class SendQuota {
     private final Owner owner;
     private final Window window = new Window();
     private int limit;
     private int spare;
 
     /** The session of the connection. */
-    interface Owner {
+    public interface Owner {
         boolean isOnline();
 
         /** The window was full, and has credit again. */
         void creditAvailable();
     }
 
-    SendQuota(Owner owner) {
+    public SendQuota(Owner owner) {
         this.owner = owner;
     }
 
-    Window window() {
+    public Window window() {
         return window;
     }
 
     /** Starts a connection. All credit is spare until {@link #open}. */
-    void begin(int receiveMaximum) {
+    public void begin(int receiveMaximum) {
         limit = receiveMaximum;
         spare = receiveMaximum;
     }
 
     /** Enlarges the quota of the current connection. The new credit is spare. */
-    void widen(int size) {
+    public void widen(int size) {
         assert size >= limit : "claimed credit cannot be taken back";
         spare += size - limit;
         limit = size;
     }
 
     /** Opens the window with the credit that resuming the session did not use. */
-    void open() {
+    public void open() {
         window.open(spare);
         spare = 0;
     }
@@ -56,23 +54,23 @@ final class SendQuota {
      * @param used credits of the deliveries in flight
      * @return the number of claimed credits whose messages have not reached this session yet
      */
-    int suspend(int used) {
+    public int suspend(int used) {
         int unclaimed = window.suspend() + spare;
         spare = 0;
         assert unclaimed + used <= limit : "more credit than the Receive Maximum allows";
         return limit - unclaimed - used;
     }
 
-    void close() {
+    public void close() {
         window.close();
     }
 
     /** Takes a credit for a message that is queued in this session; false if there is none. */
-    boolean take() {
+    public boolean take() {
         return takeSpare() || window.claim() >= 0;
     }
 
-    boolean takeSpare() {
+    public boolean takeSpare() {
         if (spare == 0) {
             return false;
         }
@@ -81,20 +79,20 @@ final class SendQuota {
     }
 
     /** Holds back a returned or unused credit, because a queued message may need it. */
-    void addSpare() {
+    public void addSpare() {
         spare++;
         assert spare + window.free() <= limit : "a credit was returned twice";
     }
 
     /** Returns a credit to the window, and notifies the groups if the window was full. */
-    void release() {
+    public void release() {
         assert window.free() < limit : "a credit was returned twice";
         if (window.release()) {
             owner.creditAvailable();
         }
     }
 
-    void releaseSpare() {
+    public void releaseSpare() {
         if (owner.isOnline()) {
             for (; spare > 0; spare--) {
                 release();

@@ -1,4 +1,4 @@
-package io.rotamq.core.strategy;
+package io.rotamq.core.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

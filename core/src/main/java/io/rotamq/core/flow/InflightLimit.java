@@ -1,4 +1,4 @@
-package io.rotamq.core.workload;
+package io.rotamq.core.flow;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,4 +1,4 @@
-package io.rotamq.core.strategy;
+package io.rotamq.core.flow;
 
 import java.util.concurrent.atomic.AtomicLong;
 
