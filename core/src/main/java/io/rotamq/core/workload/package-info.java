@@ -1,4 +1,4 @@
-/** The jobs that a group's members work on: how many each may have, and how long they take. */
+/** How much work a group has, and how long its jobs take. */
 @NullMarked
 package io.rotamq.core.workload;
 
