@@ -77,3 +77,12 @@ export function onUnauthorized(listener) {
 export function describeError(error) {
   return error instanceof Error ? error.message : String(error);
 }
+
+/**
+ * For `catch`, where a 404 is an ordinary answer.
+ * @param {unknown} error
+ */
+export function nullIfMissing(error) {
+  if (error instanceof ApiError && error.status === 404) return null;
+  throw error;
+}

@@ -19,6 +19,7 @@ import {
   properties,
   stat,
 } from "../components/widgets.js";
+import { nullIfMissing } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, dateTime, duration, number } from "../lib/format.js";
 import { sum } from "../lib/rates.js";
@@ -51,9 +52,10 @@ export function clientsView(page) {
     /** @type {{ items: Api.Refusal[] }} */
     const { items } = await get("/refusals", { search: list.search, limit: 20 });
     patch(refusals, refusalsTable(items));
-    /** @type {{ items: Api.Ban[] }} */
-    const banned = await get("/bans");
-    patch(bans, bansCard(banned.items, page));
+    // A broker that is embedded with its own authenticator has no bans.
+    /** @type {{ items: Api.Ban[] } | null} */
+    const banned = await get("/bans").catch(nullIfMissing);
+    patch(bans, banned && bansCard(banned.items, page));
   });
   return [
     heading("Clients", "Connected clients and offline sessions. Search by client id or user.", banButton()),

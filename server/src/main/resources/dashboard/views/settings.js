@@ -3,7 +3,7 @@ import { actionButton, change } from "../components/dialogs.js";
 import { checkbox, field, form, input, select } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { card, heading, link, linkButton, name, notice } from "../components/widgets.js";
-import { ApiError } from "../lib/api.js";
+import { nullIfMissing } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { groupName } from "../lib/topics.js";
 import { navigate, viewUrl } from "../lib/url.js";
@@ -56,14 +56,9 @@ export function settingsView(page) {
  * @param {Api.GroupId} group @param {Get} get
  */
 async function isDurable({ share, filter }, get) {
-  try {
-    /** @type {Api.Group} */
-    const group = await get("/group", { share, filter, limit: 1 });
-    return group.durable;
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return false;
-    throw error;
-  }
+  /** @type {Api.Group | null} */
+  const group = await get("/group", { share, filter, limit: 1 }).catch(nullIfMissing);
+  return group?.durable;
 }
 
 /** @param {{ rules: Api.Rule[] }} list in order of precedence */

@@ -1,11 +1,14 @@
 package io.rotamq.dashboard;
 
+import io.rotamq.server.Broker;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
-import io.rotamq.testkit.TestBroker;
+import io.rotamq.server.config.Assignment;
+import io.rotamq.server.config.ConfigurationReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,25 +20,48 @@ class DashboardBrowserTest {
         Path tokens = directory.resolve("tokens");
         String admin = TokensFile.create(tokens, "ops", Role.ADMIN);
         String viewer = TokensFile.create(tokens, "support", Role.VIEWER);
-        try (TestBroker broker =
-                TestBroker.durable(
-                        directory.resolve("data"),
-                        "admin.enabled=true",
-                        "admin.port=0",
-                        "admin.tokens-file=" + tokens,
-                        "sys.interval=0s")) {
+        Broker broker = start(directory.resolve("data"), tokens);
+        try {
             return BrowserSuite.run(
                     "dashboard.test.js",
                     directory,
                     Map.of(
                             "ADMIN_URL",
-                            broker.admin().url(),
+                            "http://" + address(broker, "admin"),
                             "MQTT_URL",
-                            "mqtt://127.0.0.1:" + broker.port(),
+                            "mqtt://" + address(broker, "mqtt"),
                             "ADMIN_TOKEN",
                             admin,
                             "VIEWER_TOKEN",
                             viewer));
+        } finally {
+            broker.stop();
         }
+    }
+
+    /** With the configured security, as the command starts it: a test broker has no bans. */
+    private static Broker start(Path data, Path tokens) throws Exception {
+        List<Assignment> settings =
+                Stream.of(
+                                "node.shards=2",
+                                "node.data=" + data,
+                                "storage.sync=os",
+                                "storage.reserve=0",
+                                "mqtt.port=0",
+                                "websocket.enabled=false",
+                                "admin.port=0",
+                                "admin.tokens-file=" + tokens,
+                                "sys.interval=0s")
+                        .map(Assignment::set)
+                        .toList();
+        return Broker.start(ConfigurationReader.read(null, Map.of(), settings).configuration());
+    }
+
+    private static String address(Broker broker, String endpoint) {
+        return broker.endpoints().stream()
+                .filter(each -> each.name().equals(endpoint))
+                .map(each -> "127.0.0.1:" + each.port())
+                .findFirst()
+                .orElseThrow();
     }
 }
