@@ -56,6 +56,9 @@ public final class ClusterWorld {
     /** For the nodes that start from now on. */
     public ClusterSettings cluster = SETTINGS;
 
+/** For nodes that start from now on. */
+public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
+
     /** What the disks say, for the nodes that start from now on; null if they say nothing. */
     public Set<String> statefulNodes;
 
@@ -118,7 +121,7 @@ public final class ClusterWorld {
                             defaults.protocol(),
                             defaults.limits(),
                             defaults.sessions(),
-                            SharingSettings.of(groups));
+                            SharingSettings.of(groups)).with(paging);
             ClusterPorts others =
                     new ClusterPorts(
                             name,

@@ -1,0 +1,218 @@
+package io.rotamq.core.paging;
+
+import org.jspecify.annotations.Nullable;
+import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.registry.Registry.Entry;
+import java.util.List;
+import io.rotamq.core.port.Identity;
+import org.junit.jupiter.api.Test;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.HashSet;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.cluster.SimRegistry;
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import static io.rotamq.core.paging.PagingRig.range;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Paged queues that change nodes. */
+class ClusterPagingTest {
+    private static final int COUNT = 300;
+
+    private final Set<String> denied = new HashSet<>();
+    private final ClusterWorld world = new ClusterWorld(1, 2, PagingRig.group(StrategyName.KEY_SHARED, Set.of()), true);
+
+    @BeforeEach
+    void startNodes() {
+        world.paging = PagingRig.PAGING;
+        world.authorizer = new Authorizer() {
+            @Override
+            public Decision publish(Identity client, TopicName topic) {
+                return Decision.ALLOWED;
+            }
+
+            @Override
+            public Decision subscribe(Identity client, TopicFilter filter) {
+                return denied.contains(filter.toString()) ? new Decision.Denied("revoked") : Decision.ALLOWED;
+            }
+        };
+        List.of("n1", "n2", "n3").forEach(world::start);
+        world.pass(1_100);
+    }
+
+    private ClusterClient connect(String node, String id) {
+        return new ClusterClient(world.box(node).node, 0, id).connect(1, 3_600);
+    }
+
+    private void publish(String node, String topic, int qos, int first, int last) {
+        ClusterClient publisher = new ClusterClient(world.box(node).node, 1, "publisher").connect(100, 0);
+        world.settle();
+        for (int number = first; number <= last; number++) {
+            publisher.publish(topic, qos, String.valueOf(number));
+            world.settle();
+        }
+        publisher.drop();
+    }
+
+    private ClusterClient fallBehind(int qos) {
+        ClusterClient slow = connect("n1", "slow");
+        world.settle();
+        slow.subscribe("t", qos).subscribe("u", qos).stuck();
+        world.settle();
+        publish("n1", "t", qos, 1, COUNT);
+        assertThat(paged("n1")).isGreaterThan(COUNT - 2 * PagingRig.RESIDENT);
+        return slow;
+    }
+
+    /** Moves the session, and stops the world when the first pages have followed it. */
+    private ClusterClient beginMove(String to) {
+        ClusterClient moved = connect(to, "slow").stuck();
+        while (world.box(to).total(Counter.PAGED_OUT) == 0) {
+            world.work(1);
+        }
+        assertThat(paged("n1")).isGreaterThan(COUNT / 2);
+        return moved;
+    }
+
+    private long paged(String node) {
+        return world.box(node).node.pageBudget().messages();
+    }
+
+    private List<Integer> drain(ClusterClient client) {
+        client.unstuck();
+        world.pass(500);
+        return client.news().stream().map(text -> Integer.valueOf(text.replace("!", ""))).toList();
+    }
+
+    @Test
+    void newerMessagesWaitBehindThePagesOfTwoPreviousOwners() {
+        fallBehind(2);
+        beginMove("n2");
+        world.pause("n1");
+        world.pass(100);
+        publish("n2", "t", 2, COUNT + 1, COUNT + 50);
+        ClusterClient last = connect("n3", "slow").stuck();
+        world.pass(500);
+        publish("n3", "t", 2, COUNT + 51, COUNT + 60);
+        world.resume("n1");
+        world.pass(2_000);
+
+        assertThat(drain(last)).isEqualTo(range(1, COUNT + 60));
+        assertThat(world.dropped() + paged("n1") + paged("n2") + paged("n3")).isZero();
+    }
+
+    @Test
+    void aPageThatIsSentAgainAfterACrashIsNotDuplicated() {
+        fallBehind(2);
+        ClusterClient moved = beginMove("n2");
+        ClusterWorld.Box previous = world.box("n1");
+        world.kill("n1");
+        world.pass(4_000);
+        world.restart("n1", previous);
+        world.pass(3_000);
+
+        assertThat(drain(moved)).isEqualTo(range(1, COUNT));
+    }
+
+    @Test
+    void aSessionContinuesWithoutASilentNodeAndGetsItsPagesLater() {
+        fallBehind(1);
+        ClusterClient moved = beginMove("n2");
+        ClusterWorld.Box previous = world.box("n1");
+        world.kill("n1");
+        world.pass(17_000);
+        publish("n2", "t", 1, COUNT + 1, COUNT + 1);
+        Set<Integer> received = new HashSet<>(drain(moved));
+        assertThat(received).contains(COUNT + 1).doesNotContain(COUNT);
+
+        world.restart("n1", previous);
+        world.pass(3_000);
+
+        received.addAll(drain(moved));
+        assertThat(received).isEqualTo(Set.copyOf(range(1, COUNT + 1)));
+    }
+
+    @Test
+    void aCleanStartGetsNoPagesOfTheEarlierSession() {
+        fallBehind(1);
+        beginMove("n2");
+        world.pause("n1");
+        ClusterClient fresh = new ClusterClient(world.box("n2").node, 0, "slow").connect(1, 3_600, true, null);
+        world.pass(200);
+        fresh.subscribe("t", 1);
+        world.resume("n1");
+        world.pass(2_000);
+
+        assertThat(drain(fresh)).isEmpty();
+        assertThat(paged("n1") + paged("n2")).isZero();
+    }
+
+    @Test
+    void pagedMessagesOfARevokedTopicAreNotDelivered() {
+        ClusterClient slow = fallBehind(1);
+        publish("n1", "u", 1, 1_001, 1_020);
+
+        denied.add("t");
+        world.box("n1").node.reauthorize();
+        world.settle();
+
+        assertThat(drain(slow)).startsWith(1).endsWith(range(1_001, 1_020).toArray(Integer[]::new)).hasSize(21);
+        assertThat(world.box("n1").dropped(DropReason.NOT_AUTHORIZED)).isEqualTo(COUNT - 1);
+    }
+
+    @Test
+    void keyQueuesStayPagedAndInOrderWhileTheirOwnersStop() {
+        ClusterClient worker = connect("n3", "worker");
+        world.settle();
+        worker.subscribe("$share/g/t", 1).stuck();
+        world.pass(1_000);
+        publish("n1", "t", 1, 1, COUNT);
+
+        world.stop("n1");
+        world.pass(1_000);
+        world.stop("n2");
+        world.pass(1_000);
+        publish("n3", "t", 1, COUNT + 1, COUNT + 20);
+
+        assertThat(paged("n3")).isGreaterThan(COUNT - 2 * PagingRig.RESIDENT);
+        assertThat(drain(worker)).isEqualTo(range(1, COUNT + 20));
+    }
+
+    @Test
+    void nothingBeginsToPageWhileAnOlderNodeIsRegistered() {
+        String key = new RegistryKey.OfNode("old").text();
+        SimRegistry registry = world.box("n3").registry;
+        registry.write(Registry.Write.put(key, new NodeRecord(1, "old:1", 2, "test").toString(), false), new Registry.Answer() {
+        @Override
+        public void written(long revision) {}
+
+        @Override
+        public void conflicted(@Nullable Entry present) {
+            throw new AssertionError("no revision was asked for");
+        }
+
+        @Override
+        public void failed(String reason) {
+            throw new AssertionError(reason);
+        }
+    });
+        world.pass(1_100);
+        ClusterClient slow = connect("n1", "slow");
+        world.settle();
+        slow.subscribe("t", 1).stuck();
+        world.pass(2_500);
+
+        publish("n1", "t", 1, 1, COUNT);
+
+        assertThat(world.total(Counter.PAGED_OUT)).isZero();
+        assertThat(drain(slow)).isEqualTo(range(1, COUNT));
+    }
+}
