@@ -56,8 +56,8 @@ public final class ClusterWorld {
     /** For the nodes that start from now on. */
     public ClusterSettings cluster = SETTINGS;
 
-/** For nodes that start from now on. */
-public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
+    /** For nodes that start from now on. */
+    public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
 
     /** What the disks say, for the nodes that start from now on; null if they say nothing. */
     public Set<String> statefulNodes;
@@ -117,11 +117,12 @@ public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
             CoreSettings defaults = CoreSettings.defaults(shards);
             CoreSettings settings =
                     new CoreSettings(
-                            shards,
-                            defaults.protocol(),
-                            defaults.limits(),
-                            defaults.sessions(),
-                            SharingSettings.of(groups)).with(paging);
+                                    shards,
+                                    defaults.protocol(),
+                                    defaults.limits(),
+                                    defaults.sessions(),
+                                    SharingSettings.of(groups))
+                            .with(paging);
             ClusterPorts others =
                     new ClusterPorts(
                             name,

@@ -3,6 +3,7 @@ package io.rotamq.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
@@ -11,12 +12,14 @@ import io.rotamq.storage.cold.LogTransfer;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,53 @@ class SpaceReclaimerTest {
         store.reclaimer().reclaim(false);
 
         assertThat(diskBytes()).isLessThan(MIB);
+    }
+
+    @Test
+    void freesThePagesOfADroppedQueueAndRewritesNoOthers() throws IOException, RocksDBException {
+        byte[] payload = new byte[(int) MIB / RECORDS_PER_MIB];
+        for (int i = 0; i < 8 * RECORDS_PER_MIB; i++) {
+            random.nextBytes(payload);
+            write(
+                    new Batch()
+                            .put(
+                                    Store.Kind.LOG,
+                                    PageRecord.key(i < 6 * RECORDS_PER_MIB ? 1 : 2, i),
+                                    payload));
+        }
+        store.reclaimer().reclaim(true);
+        List<Path> tables = tables();
+        store.reclaimer().reclaim(true);
+        assertThat(tables()).isEqualTo(tables);
+
+        write(new Batch().deleteRange(Store.Kind.LOG, PageRecord.key(1, 0), PageRecord.key(2, 0)));
+        store.reclaimer().reclaim(false);
+
+        assertThat(diskBytes()).isBetween(2 * MIB, 3 * MIB);
+    }
+
+    private List<Path> tables() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".sst")).sorted().toList();
+        }
+    }
+
+    private void write(Batch batch) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        store.write(
+                batch,
+                new Store.Commit() {
+                    @Override
+                    public void committed() {
+                        done.complete(true);
+                    }
+
+                    @Override
+                    public void failed(Store.Failure failure) {
+                        done.complete(false);
+                    }
+                });
+        assertThat(done.join()).isTrue();
     }
 
     @Test

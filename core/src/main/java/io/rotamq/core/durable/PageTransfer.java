@@ -19,9 +19,7 @@ public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
         /** Messages of a run that a manifest announced; none ends the run. */
         BATCH,
         /** The same, but the receiver may never have had the manifest. */
-        UNANNOUNCED_BATCH,
-        /** A batch after an interruption, when the receiver may have stopped waiting. */
-        LATE_BATCH
+        UNANNOUNCED_BATCH
     }
 
     /** A run, and the ordinal of its next message. */

@@ -94,7 +94,7 @@ public record RunRecord(
 
     /** Tells its key from that of a {@link BacklogRecord}, which begins with a name. */
     public static boolean isKey(byte[] key) {
-        return key.length == 1 + Long.BYTES;
+        return key.length == 1 + Long.BYTES && key[0] == 0;
     }
 
     public static RunRecord read(byte[] key, byte[] value) {

@@ -34,9 +34,6 @@ public final class PageForwarding {
      */
     private static final long GONE_MILLIS = 3_000;
 
-    /** After so long without an accepted batch, the owner may stop waiting for the rest. */
-    private static final long LATE_MILLIS = 10_000;
-
     private final Pager pager;
     private final Deque<Forwarder> waiting = new ArrayDeque<>();
 
@@ -75,15 +72,10 @@ public final class PageForwarding {
         return active == 0;
     }
 
-    /** Continues to send a run after a restart. */
-    public void resume(RunRecord run) {
-        start(run, true);
-    }
-
     /** Sends a run that belongs to no local session. */
-    void start(RunRecord run, boolean late) {
+    public void start(RunRecord run) {
         active++;
-        Forwarder forwarder = new Forwarder(run.owner(), late);
+        Forwarder forwarder = new Forwarder(run.owner());
         forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(run));
     }
 
@@ -117,11 +109,8 @@ public final class PageForwarding {
         private @Nullable PagedQueue<Void> queue;
         private Stage stage = Stage.IDLE;
         private long goneSince = Long.MAX_VALUE;
-        private long acceptedAt = pager.clock().millis();
-        private boolean late;
 
-        Forwarder(RunRecord.Owner owner, boolean late) {
-            this.late = late;
+        Forwarder(RunRecord.Owner owner) {
             this.owner = owner;
         }
 
@@ -194,7 +183,7 @@ public final class PageForwarding {
                                 DeliveryRecord.Stage.QUEUED,
                                 0));
             }
-            PageTransfer.Type type = late ? PageTransfer.Type.LATE_BATCH : PageTransfer.Type.BATCH;
+
             boolean announced = owner.type() == RunRecord.Type.MIGRATED;
             return new SessionSnapshot(
                     new SessionRecord(
@@ -210,14 +199,16 @@ public final class PageForwarding {
                     deliveries,
                     SessionSnapshot.History.NONE,
                     new PageTransfer(
-                            announced ? type : PageTransfer.Type.UNANNOUNCED_BATCH,
+                            announced
+                                    ? PageTransfer.Type.BATCH
+                                    : PageTransfer.Type.UNANNOUNCED_BATCH,
                             0,
                             List.of(run.cursor())));
         }
 
         private void answered(List<PageRecord> page, Outcome outcome) {
             long now = pager.clock().millis();
-            acceptedAt = outcome == Outcome.ACCEPTED ? now : acceptedAt;
+
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
             boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
             if (gone
@@ -249,13 +240,12 @@ public final class PageForwarding {
         }
 
         @Override
-        public void tick() {
-            late |=
-                    goneSince == Long.MAX_VALUE
-                            && pager.clock().millis() - acceptedAt >= LATE_MILLIS;
+        public boolean tick() {
+
             if (stage == Stage.BACKING_OFF) {
                 stage = Stage.IDLE;
             }
+            return stage == Stage.IDLE;
         }
     }
 }

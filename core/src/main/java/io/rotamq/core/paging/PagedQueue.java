@@ -84,8 +84,8 @@ public final class PagedQueue<T> {
         /** Counts messages that were removed from the runs unread. */
         void dropped(DropReason reason, long messages);
 
-        /** Called once a second. */
-        default void tick() {}
+        /** Called once a second; false if {@link #refill} would have nothing to do. */
+        boolean tick();
     }
 
     /** Begins to page. */
@@ -332,13 +332,16 @@ public final class PagedQueue<T> {
         if (closed) {
             return;
         }
+        boolean due = host.tick() || !tail.isEmpty() || messages == 0;
         for (PageRun run : runs) {
             if (run.failure != null) {
                 run.failure.resume();
+                due = true;
             }
         }
-        host.tick();
-        schedule();
+        if (due) {
+            schedule();
+        }
     }
 
     /** Ends paging, and drops what is on disk. The caller disposes of the tail. */

@@ -136,7 +136,7 @@ public final class Pager {
                 run.delete(batch.get());
             } else {
                 next.put(batch.get());
-                forwarding.start(next, false);
+                forwarding.start(next);
             }
         }
     }

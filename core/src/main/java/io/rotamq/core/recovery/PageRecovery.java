@@ -31,7 +31,7 @@ final class PageRecovery {
                         case GROUP -> backlogs.restorePages(owner.name(), runs);
                         case SESSION -> restoreSession(sessions, runs, repairs);
                         case MIGRATED, STALE ->
-                                runs.forEach(sessions.pagerOf(owner.name()).forwarding()::resume);
+                                runs.forEach(sessions.pagerOf(owner.name()).forwarding()::start);
                     }
                 });
     }

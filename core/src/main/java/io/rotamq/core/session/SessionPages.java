@@ -10,7 +10,6 @@ import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.PageRun;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
-import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
@@ -35,6 +34,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     private static final long REPLICATED_WAIT_MILLIS = 120_000;
 
+    /** How long such a node may still complete its run. Until then the session keeps paging. */
+    private static final long GIVE_UP_MILLIS = 24 * 3_600_000;
+
     final PagedQueue<QueuedDelivery> paged;
 
     private final Session session;
@@ -42,6 +44,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     private final MessageStore store;
     private final Pager pager;
     private @Nullable Predicate<TopicName> denied;
+
+    /** What the latest change of user has revoked. No later check may give these messages back. */
+    private Predicate<Message> withheld = _ -> false;
+
+    private @Nullable String user;
 
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
@@ -51,12 +58,16 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     private long waitingSince;
 
+    /** Whether later messages pass the runs that other nodes have not finished. */
+    private boolean overdue;
+
     /** Continues with stored runs, or begins to page if there are none. */
     SessionPages(Session session, List<RunRecord> runs) {
         this.session = session;
         this.state = session.state();
         this.store = Objects.requireNonNull(session.port.messageStore());
         this.pager = store.pager();
+        this.user = state.record().username();
         this.waitingSince = pager.clock().millis();
         this.paged =
                 runs.isEmpty()
@@ -84,6 +95,13 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** The client may no longer receive these topics. */
     void revoke(Predicate<TopicName> topics) {
         denied = topics;
+        dueAt = 0;
+        if (!Objects.equals(user, state.record().username())) {
+            user = state.record().username();
+            long changed = pager.clock().millis();
+            withheld = message -> message.age(changed) >= 0 && topics.test(message.topic());
+        }
+        paged.schedule();
     }
 
     @Override
@@ -111,8 +129,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public void refill() {
-        while (paged.runs().size() > 1 && first().isEmpty() && first().source() == 0) {
-            paged.removeRun(first());
+        for (int i = paged.runs().size() - 2; i >= 0; i--) {
+            PageRun run = paged.runs().get(i);
+            if (run.isEmpty() && run.source() == 0) {
+                paged.removeRun(run);
+            }
         }
         boolean drained = paged.runs().size() == 1 && first().isEmpty();
         if (drained
@@ -126,7 +147,12 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     private PageRun first() {
-        return paged.runs().getFirst();
+        for (PageRun run : paged.runs()) {
+            if (!overdue || !run.isEmpty()) {
+                return run;
+            }
+        }
+        return paged.last();
     }
 
     /** The tail gets new sequence numbers, since loaded messages have later ones than it has. */
@@ -199,7 +225,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     private @Nullable DropReason dropReason(Message message, long now) {
-        if (denied != null && denied.test(message.topic())) {
+        if ((denied != null && denied.test(message.topic())) || withheld.test(message)) {
             return DropReason.NOT_AUTHORIZED;
         }
         if (message.isExpired(now)) {
@@ -266,7 +292,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** Holds everything that is queued from now on behind the announced runs. */
     void await(PageTransfer manifest) {
-        waitingSince = pager.clock().millis();
         for (PageTransfer.Cursor run : manifest.runs()) {
             paged.addRun(0, run.token(), run.ordinal());
         }
@@ -300,52 +325,40 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                         delivery.options());
             }
         }
-        received(run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
-        return true;
-    }
-
-    /**
-     * Awaits a run again, from this page on. The page may have been here before the wait ended, so
-     * it cannot be delivered at QoS 2.
-     */
-    void resume(PageTransfer page, List<DeliveryRecord> deliveries, Map<Long, Message> messages) {
-        await(page);
-        PageRun run = paged.runs().get(paged.runs().size() - 2);
-        for (DeliveryRecord delivery : deliveries) {
-            Message message = Objects.requireNonNull(messages.get(delivery.message()));
-            if (Math.min(message.qos(), delivery.options().qos()) == 2) {
-                session.outbox.sender.drop(DropReason.UNCERTAIN, null, message);
-            } else {
-                pager.meter().count(Counter.CLUSTER_UNCERTAIN);
-                append(run, message, delivery.options());
-            }
-        }
-        received(run, run.source(), run.expected() + deliveries.size());
-    }
-
-    private void received(PageRun run, long source, long expected) {
-        paged.source(run, source, expected);
+        paged.source(
+                run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
+        overdue = false;
         paged.grantAll();
         session.outbox.limits.grantAll();
         paged.schedule();
+        return true;
+    }
+
+    @Override
+    public boolean tick() {
+        long now = pager.clock().millis();
+        if (paged.runs().size() > 1) {
+            checkSenders(now);
+        }
+        return paged.runs().size() > 1 || now >= dueAt || session.isOnline() || excess(0, 0);
     }
 
     /**
      * Stops waiting for nodes that are silent; pages that come later are delivered out of order.
      */
-    @Override
-    public void tick() {
-        long now = pager.clock().millis();
-        waitingSince = isFrozen() ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
-        if (now - waitingSince
-                < (session.port.receipts() == null ? WAIT_MILLIS : REPLICATED_WAIT_MILLIS)) {
-            return;
-        }
-        for (PageRun run : paged.runs()) {
-            if (run.source() != 0) {
-
-                paged.source(run, 0, 0);
-            }
+    private void checkSenders(long now) {
+        if (!overdue) {
+            waitingSince =
+                    isFrozen() ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
+            overdue =
+                    now - waitingSince
+                            >= (session.port.receipts() == null
+                                    ? WAIT_MILLIS
+                                    : REPLICATED_WAIT_MILLIS);
+        } else if (!isFrozen() && (now - waitingSince >= GIVE_UP_MILLIS || !pager.canSpill())) {
+            paged.runs().stream()
+                    .filter(run -> run.source() != 0)
+                    .forEach(run -> paged.source(run, 0, 0));
         }
     }
 }

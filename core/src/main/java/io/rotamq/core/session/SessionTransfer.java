@@ -327,13 +327,9 @@ public final class SessionTransfer {
         }
         if (!session.isDurable() || transfer.type() == PageTransfer.Type.UNANNOUNCED_BATCH) {
             importForwarded(batch, clock, arrivalNumbers);
-        } else if (transfer.type() == PageTransfer.Type.LATE_BATCH) {
-            (pages == null ? state.queue.beginPaging(new SessionPages(session, List.of())) : pages)
-                    .resume(transfer, batch.deliveries(), messages);
-        } else {
-            return false;
+            return true;
         }
-        return true;
+        return false;
     }
 
     /**

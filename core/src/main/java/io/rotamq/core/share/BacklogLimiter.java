@@ -56,12 +56,24 @@ final class BacklogLimiter {
         }
     }
 
+    /** Trims a backlog that can page, of which only QoS 0 grows in memory. */
+    void trimQos0(Group group, long share) {
+        for (BacklogQueue queue = group.backlog.oldest();
+                queue != null && queue.isQos0() && group.quota.exceedsShare(share, memory);
+                queue = group.backlog.oldest()) {
+            dropOldest(group, queue, DropReason.MEMORY);
+        }
+    }
+
     private static boolean isOverfull(Group group) {
         BacklogLimits limits = group.backlog.policy().settings().backlog();
         BacklogPages pages = group.backlog.pages;
         return group.backlog.size() + (pages == null ? 0 : pages.size())
                         > group.quota.maximumMessages(limits)
-                || group.pendingBytes() > group.quota.maximumBytes(limits);
+                || group.pendingBytes() > group.quota.maximumBytes(limits)
+                // QoS 0 may stay in memory, where the default limits still hold.
+                || group.backlog.size() > limits.maximumMessages()
+                || group.pendingBytes() - group.quota.pagedBytes() > limits.maximumBytes();
     }
 
     private void dropOldest(Group group, BacklogQueue queue, DropReason reason) {

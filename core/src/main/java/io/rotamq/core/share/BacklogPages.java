@@ -234,8 +234,10 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     /** Whether the window is less than one part in so many full. */
     private boolean hasRoom(double parts) {
         long bytes = (long) (parts * (group.quota.held() - tailCost));
-        return backlog.isEmpty()
-                || (parts * backlog.size() < budget.residentMessages()
+        // QoS 0 that waits in queues of its own must not keep the rest on disk.
+        int size = backlog.size() - (group.ordersByKey() ? 0 : group.pending.messages(0));
+        return size <= 0
+                || (parts * size < budget.residentMessages()
                         && !budget.exceedsMemory(bytes, group.isConsuming()));
     }
 
@@ -320,10 +322,11 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     }
 
     @Override
-    public void tick() {
+    public boolean tick() {
         memberIdle = runs.hasKeys() && hasIdleMember();
         updateLimit(0);
         List.copyOf(runs.ofKeys()).forEach(this::requestKey);
+        return true;
     }
 
     /** Whether a connected member has no job at all, although the window is full. */

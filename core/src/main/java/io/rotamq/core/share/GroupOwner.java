@@ -119,6 +119,13 @@ public final class GroupOwner {
                 && BacklogPages.canPage(group, store);
     }
 
+    /** Whether the backlog can page, and is not near a limit. */
+    public boolean hasRoomOnDisk(Group group) {
+        return group.isDurable()
+                && BacklogPages.canPage(group, store)
+                && group.watermarks.isFarFromLimits();
+    }
+
     private BacklogPages pagesOf(Group group) {
         if (group.backlog.pages == null) {
             group.backlog.pages =
@@ -370,13 +377,12 @@ public final class GroupOwner {
         groupsWithBacklog.forEach(group -> sizes.accept(group.quota.held()));
     }
 
-    /**
-     * Applies the overflow policy of each backlog that holds more than {@code share} bytes and
-     * cannot page.
-     */
+    /** Applies the overflow policy of each backlog that holds more than {@code share} bytes. */
     public void trim(long share) {
         for (Group group : groupsWithBacklog()) {
-            if (!group.isDurable() || !BacklogPages.canPage(group, store)) {
+            if (group.isDurable() && BacklogPages.canPage(group, store)) {
+                limiter.trimQos0(group, share);
+            } else {
                 limiter.trim(group, share);
             }
             afterChange(group);

@@ -44,6 +44,10 @@ final class GroupQuota {
         pagedBytes += bytes;
     }
 
+    long pagedBytes() {
+        return pagedBytes;
+    }
+
     PagedUsage paged() {
         return new PagedUsage(pagedMessages, pagedBytes, diskLimit);
     }

@@ -77,6 +77,12 @@ final class Watermarks {
         return Math.max(1, Math.min(limits.highWater(), limits.maximumLaneMessages()) / 2);
     }
 
+    boolean isFarFromLimits() {
+        BacklogLimits limits = group.settings().backlog();
+        return group.pending() < group.quota.maximumMessages(limits) / 2
+                && group.pendingBytes() < group.quota.maximumBytes(limits) / 100 * LOW;
+    }
+
     private boolean isNearLimit(int percent, BacklogLimits limits, MemoryBudget memory) {
         long messages =
                 Math.max(

@@ -138,6 +138,22 @@ class BacklogPagingTest {
     }
 
     @Test
+    void qos0StaysWithinTheDefaultLimitsOfABacklogThatPages() {
+        rig = rig(StrategyName.RANDOM);
+        rig.subscribe("worker", GROUP, 1);
+        rig.publish("t", 1, 1, 200);
+        DurableBroker.Peer publisher = rig.connect("qos0");
+        for (int number = 1_001; number <= 1_200; number++) {
+            publisher.publish("t", 0, number);
+            rig.broker.settle();
+        }
+
+        assertThat(group().pending() - group().paged().messages()).isLessThanOrEqualTo(50);
+        assertThat(rig.drain(rig.connect("worker"), number -> number <= 200))
+                .isEqualTo(range(1, 200));
+    }
+
+    @Test
     void aPurgeCountsAndDeletesThePages() {
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 200);

@@ -1,49 +1,56 @@
 package io.rotamq.core.paging;
 
-import org.jspecify.annotations.Nullable;
-import io.rotamq.core.port.Authorizer.Decision;
-import io.rotamq.core.registry.Registry.Entry;
-import java.util.List;
-import io.rotamq.core.port.Identity;
-import org.junit.jupiter.api.Test;
-import java.util.Set;
-import org.junit.jupiter.api.BeforeEach;
-import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.port.DropReason;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.mqtt.topic.TopicFilter;
-import java.util.HashSet;
-import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.Authorizer;
-import io.rotamq.core.cluster.SimRegistry;
-import io.rotamq.core.ClusterClient;
-import io.rotamq.core.ClusterWorld;
 import static io.rotamq.core.paging.PagingRig.range;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.cluster.SimRegistry;
+import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /** Paged queues that change nodes. */
 class ClusterPagingTest {
     private static final int COUNT = 300;
 
     private final Set<String> denied = new HashSet<>();
-    private final ClusterWorld world = new ClusterWorld(1, 2, PagingRig.group(StrategyName.KEY_SHARED, Set.of()), true);
+    private final ClusterWorld world =
+            new ClusterWorld(1, 2, PagingRig.group(StrategyName.KEY_SHARED, Set.of()), true);
 
     @BeforeEach
     void startNodes() {
         world.paging = PagingRig.PAGING;
-        world.authorizer = new Authorizer() {
-            @Override
-            public Decision publish(Identity client, TopicName topic) {
-                return Decision.ALLOWED;
-            }
+        world.authorizer =
+                new Authorizer() {
+                    @Override
+                    public Decision publish(Identity client, TopicName topic) {
+                        return Decision.ALLOWED;
+                    }
 
-            @Override
-            public Decision subscribe(Identity client, TopicFilter filter) {
-                return denied.contains(filter.toString()) ? new Decision.Denied("revoked") : Decision.ALLOWED;
-            }
-        };
+                    @Override
+                    public Decision subscribe(Identity client, TopicFilter filter) {
+                        return denied.contains(filter.toString())
+                                ? new Decision.Denied("revoked")
+                                : Decision.ALLOWED;
+                    }
+                };
         List.of("n1", "n2", "n3").forEach(world::start);
         world.pass(1_100);
     }
@@ -53,7 +60,8 @@ class ClusterPagingTest {
     }
 
     private void publish(String node, String topic, int qos, int first, int last) {
-        ClusterClient publisher = new ClusterClient(world.box(node).node, 1, "publisher").connect(100, 0);
+        ClusterClient publisher =
+                new ClusterClient(world.box(node).node, 1, "publisher").connect(100, 0);
         world.settle();
         for (int number = first; number <= last; number++) {
             publisher.publish(topic, qos, String.valueOf(number));
@@ -124,31 +132,34 @@ class ClusterPagingTest {
 
     @Test
     void aSessionContinuesWithoutASilentNodeAndGetsItsPagesLater() {
-        fallBehind(1);
+        fallBehind(2);
         ClusterClient moved = beginMove("n2");
         ClusterWorld.Box previous = world.box("n1");
         world.kill("n1");
         world.pass(17_000);
-        publish("n2", "t", 1, COUNT + 1, COUNT + 1);
-        Set<Integer> received = new HashSet<>(drain(moved));
+        publish("n2", "t", 2, COUNT + 1, COUNT + 1);
+        List<Integer> received = new ArrayList<>(drain(moved));
         assertThat(received).contains(COUNT + 1).doesNotContain(COUNT);
 
         world.restart("n1", previous);
         world.pass(3_000);
 
         received.addAll(drain(moved));
-        assertThat(received).isEqualTo(Set.copyOf(range(1, COUNT + 1)));
+        assertThat(received).containsExactlyInAnyOrderElementsOf(range(1, COUNT + 1));
     }
 
     @Test
     void aCleanStartGetsNoPagesOfTheEarlierSession() {
         fallBehind(1);
         beginMove("n2");
-        world.pause("n1");
-        ClusterClient fresh = new ClusterClient(world.box("n2").node, 0, "slow").connect(1, 3_600, true, null);
+        ClusterWorld.Box previous = world.box("n1");
+        world.kill("n1");
+        world.pass(4_000);
+        ClusterClient fresh =
+                new ClusterClient(world.box("n2").node, 0, "slow").connect(1, 3_600, true, null);
         world.pass(200);
         fresh.subscribe("t", 1);
-        world.resume("n1");
+        world.restart("n1", previous);
         world.pass(2_000);
 
         assertThat(drain(fresh)).isEmpty();
@@ -164,7 +175,10 @@ class ClusterPagingTest {
         world.box("n1").node.reauthorize();
         world.settle();
 
-        assertThat(drain(slow)).startsWith(1).endsWith(range(1_001, 1_020).toArray(Integer[]::new)).hasSize(21);
+        assertThat(drain(slow))
+                .startsWith(1)
+                .endsWith(range(1_001, 1_020).toArray(Integer[]::new))
+                .hasSize(21);
         assertThat(world.box("n1").dropped(DropReason.NOT_AUTHORIZED)).isEqualTo(COUNT - 1);
     }
 
@@ -190,20 +204,22 @@ class ClusterPagingTest {
     void nothingBeginsToPageWhileAnOlderNodeIsRegistered() {
         String key = new RegistryKey.OfNode("old").text();
         SimRegistry registry = world.box("n3").registry;
-        registry.write(Registry.Write.put(key, new NodeRecord(1, "old:1", 2, "test").toString(), false), new Registry.Answer() {
-        @Override
-        public void written(long revision) {}
+        registry.write(
+                Registry.Write.put(key, new NodeRecord(1, "old:1", 2, "test").toString(), false),
+                new Registry.Answer() {
+                    @Override
+                    public void written(long revision) {}
 
-        @Override
-        public void conflicted(@Nullable Entry present) {
-            throw new AssertionError("no revision was asked for");
-        }
+                    @Override
+                    public void conflicted(@Nullable Entry present) {
+                        throw new AssertionError("no revision was asked for");
+                    }
 
-        @Override
-        public void failed(String reason) {
-            throw new AssertionError(reason);
-        }
-    });
+                    @Override
+                    public void failed(String reason) {
+                        throw new AssertionError(reason);
+                    }
+                });
         world.pass(1_100);
         ClusterClient slow = connect("n1", "slow");
         world.settle();

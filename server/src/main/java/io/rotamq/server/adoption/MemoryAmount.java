@@ -24,7 +24,10 @@ public record MemoryAmount(long messages, long sessions) {
     }
 
     static boolean isHandedOver(Store store) {
-        return size(store, Store.Kind.SESSION, 0) + size(store, Store.Kind.MESSAGE, 0) == 0;
+        return size(store, Store.Kind.SESSION, 0)
+                        + size(store, Store.Kind.MESSAGE, 0)
+                        + size(store, Store.Kind.BACKLOG, 0)
+                == 0;
     }
 
     private static long size(Store store, Store.Kind kind, long overhead) {

@@ -159,12 +159,17 @@ final class KeyQueueReceiver {
     /**
      * The credit to grant. Without credit, messages queue at the peer, which slows its publishers.
      */
-    private static int credit(OwnershipState state, Peer peer) {
-        if (state.paused || !isAboveHighWater(state.group)) {
+    private int credit(OwnershipState state, Peer peer) {
+        if (state.paused || !isAboveHighWater(state.group) || takesAllFrom(peer, state.group)) {
             return RemoteSession.KEY_QUEUE_WINDOW;
         }
         state.peersWithoutCredit.add(peer);
         return 0;
+    }
+
+    /** A stopping node must empty its backlog, which can continue on disk here. */
+    private boolean takesAllFrom(Peer peer, Group group) {
+        return !peer.isStaying() && shard.groups().hasRoomOnDisk(group);
     }
 
     private static boolean isAboveHighWater(Group group) {
@@ -177,9 +182,10 @@ final class KeyQueueReceiver {
     /** Sends new credit to the peers that were refused, once the backlog has shrunk. */
     void sendCreditUpdates(OwnershipState state) {
         Group group = state.group;
-        if (state.peersWithoutCredit.isEmpty() || isAboveHighWater(group)) {
+        if (state.peersWithoutCredit.isEmpty()) {
             return;
         }
+        boolean high = isAboveHighWater(group);
         Frame.Room room =
                 new Frame.Room(
                         List.of(
@@ -188,6 +194,9 @@ final class KeyQueueReceiver {
                                         RemoteSession.KEY_QUEUES,
                                         0,
                                         RemoteSession.KEY_QUEUE_WINDOW)));
-        state.peersWithoutCredit.removeIf(peer -> link.send(peer.name(), room) != Link.Sent.FULL);
+        state.peersWithoutCredit.removeIf(
+                peer ->
+                        (!high || takesAllFrom(peer, group))
+                                && link.send(peer.name(), room) != Link.Sent.FULL);
     }
 }
