@@ -218,12 +218,24 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     public long wanted(PageRun run) {
         Object key = run.key();
         if (key == null) {
-            return hasRoom(2) || passesFullKeys(run) ? budget.pageBytes() : 0;
+            return hasRoom(2) || passesFullKeys(run) || growsForIdleMember()
+                    ? budget.pageBytes()
+                    : 0;
         }
         long share = Math.max(1, window(run) / (4L * runs.ofKeys().size()));
         return backlog.size(key) <= share / 2
                 ? Math.min(budget.pageBytes(), share * run.averageSize())
                 : 0;
+    }
+
+    /**
+     * A slow member may have too many keys for a run each, so the window grows while memory allows.
+     */
+    private boolean growsForIdleMember() {
+        return !budget.isMemoryShort()
+                && !group.isPaused()
+                && pager.canSpill()
+                && group.hasIdleKeyOwner();
     }
 
     /** How many messages like those of the run fit the window. */

@@ -26,6 +26,9 @@ import java.util.Set;
 
 /** The options of share groups, as the default for all groups or in a rule. */
 public final class GroupOptions {
+    private static final String ON_DISK =
+            " Unless it or `overflow` is set, a persistent group's backlog continues on disk.";
+
     static final Setting<Boolean> ENABLED =
             Setting.of(
                     "sharing.enabled",
@@ -89,20 +92,22 @@ public final class GroupOptions {
                     NumericTypes.integer(1, 100_000_000),
                     "100000",
                     "The maximum number of messages in a group's backlog, which holds those that no"
-                            + " member can take yet.");
+                            + " member can take yet."
+                            + ON_DISK);
     static final Setting<Long> BACKLOG_MAX_BYTES =
             Setting.of(
                     "sharing.backlog.max-bytes",
                     NumericTypes.size(1024, 1024 * GIB),
                     "256MiB",
-                    "The maximum size of a group's backlog.");
+                    "The maximum size of a group's backlog." + ON_DISK);
     static final Setting<Integer> BACKLOG_MAX_LANE_MESSAGES =
             Setting.of(
                     "sharing.backlog.max-lane-messages",
                     NumericTypes.integer(1, 100_000_000),
                     "10000",
                     "The maximum number of queued messages per routing key of `key_shared`. Capped"
-                            + " at `max-messages`.");
+                            + " at `max-messages`."
+                            + ON_DISK);
     static final Setting<Overflow> BACKLOG_OVERFLOW =
             Setting.of(
                     "sharing.backlog.overflow",

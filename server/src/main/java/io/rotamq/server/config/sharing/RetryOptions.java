@@ -53,7 +53,7 @@ public final class RetryOptions {
                     "sharing.dead-letter-topic",
                     new DeadLetterTopic(),
                     "",
-                    "Where a message is published after `max-attempts`. Without a topic, or without"
+                    "Where a message is published when it is given up. Without a topic, or without"
                             + " a subscription to it, the message is dropped, counted and logged.");
 
     public static final Setting<Integer> MAX_INFLIGHT =

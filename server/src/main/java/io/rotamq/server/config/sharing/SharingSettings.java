@@ -22,7 +22,8 @@ public record SharingSettings(boolean enabled, SharingRules rules) {
                     new EntryListType(SharingRule.SCHEMA),
                     "",
                     "Options for individual groups. The first rule whose `share` and `filter` match"
-                            + " a group applies. Options that it omits have the values above.");
+                            + " a group applies. Options that it omits have the values above."
+                            + " Runtime rules override only the options that they name.");
 
     public static final Section SECTION =
             new Section(
