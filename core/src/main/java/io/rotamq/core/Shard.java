@@ -8,6 +8,7 @@ import io.rotamq.core.connection.Connections;
 import io.rotamq.core.connection.SubscribeHandler;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.explain.Explainer;
+import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.lifecycle.SessionAuthorization;
 import io.rotamq.core.lifecycle.SessionFactory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -153,6 +154,7 @@ public final class Shard {
 
     private Connections newConnections(Ports ports) {
         Authorizer authorizer = ports.authorizer();
+        Cluster cluster = node.cluster();
         return new Connections(
                 loop,
                 lifecycle,
@@ -162,7 +164,11 @@ public final class Shard {
                         lifecycle,
                         ports.authenticator(),
                         authorizer,
-                        shared.routes()),
+                        shared.routes(),
+                        () ->
+                                cluster == null
+                                        || cluster.nodesBelow(ConnectionJobs.FEATURE_LEVEL)
+                                                .isEmpty()),
                 new SubscribeHandler(
                         loop,
                         shared.routes(),

@@ -32,6 +32,7 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UnsupportedVersionException;
 import io.rotamq.mqtt.Will;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +57,14 @@ public final class ConnectHandler {
             SessionLifecycle sessions,
             Authenticator authenticator,
             Authorizer authorizer,
-            Routes routes) {
+            Routes routes,
+            BooleanSupplier settles) {
         this.loop = loop;
         this.directory = directory;
         this.sessions = sessions;
         this.authenticator = authenticator;
         this.authorizer = authorizer;
-        this.policy = new ConnectPolicy(loop.settings(), routes);
+        this.policy = new ConnectPolicy(loop.settings(), routes, settles);
     }
 
     void connect(Connect connect, ClientConnection client) {

@@ -15,6 +15,7 @@ import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,13 @@ final class ConnectPolicy {
     private final CoreSettings settings;
     private final Routes routes;
 
-    ConnectPolicy(CoreSettings settings, Routes routes) {
+    private final BooleanSupplier settles;
+
+    /**
+     * @param settles whether every node that may lead a partition knows explicit settlement
+     */
+    ConnectPolicy(CoreSettings settings, Routes routes, BooleanSupplier settles) {
+        this.settles = settles;
         this.routes = routes;
         this.settings = settings;
     }
@@ -139,7 +146,7 @@ final class ConnectPolicy {
                         .receiveMaximum(protocol.receiveMaximum())
                         .maximumPacketSize(protocol.maximumPacketSize())
                         .topicAliasMaximum(protocol.topicAliasMaximum())
-                        .details(FEATURES);
+                        .details(settles.getAsBoolean() ? FEATURES : Details.NONE);
         Session session = opened.entry().session();
         if (connect.clientId().isEmpty()) {
             properties.assignedClientId(session.clientId());

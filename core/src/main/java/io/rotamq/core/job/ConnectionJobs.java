@@ -25,6 +25,9 @@ public final class ConnectionJobs {
      */
     public static final String PROPERTY = "rotamq-settle";
 
+    /** A partition's leader below this feature level ignores extensions. */
+    public static final int FEATURE_LEVEL = 1;
+
     /** The answer to a settlement that names no job of its connection. */
     public static final Refusal NO_SUCH_JOB =
             new Refusal(

@@ -20,7 +20,11 @@ public interface JobHost {
     /** Whether the member has unsubscribed. */
     boolean hasLeft();
 
+    /** Whether the group has another connected member. */
     boolean hasOtherMembers();
+
+    /** False while the broker leaves the client's packets unread, as under a rate limit. */
+    boolean isReading();
 
     /** Whether the session's window or the member's own limit is used up. */
     boolean isFull();

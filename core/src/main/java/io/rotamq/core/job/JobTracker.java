@@ -43,6 +43,11 @@ public final class JobTracker {
     private long highestAnswered;
     private long heardAt;
     private long timedOutAt;
+    private long polledAt;
+
+    /** How long the broker has not read the client, which is not its jobs' time. */
+    private long unreadMillis;
+
     private long measured;
     private boolean concurrent;
     private boolean polling;
@@ -167,7 +172,8 @@ public final class JobTracker {
                 (heardAt - (concurrent ? job.sentAt : Math.max(job.sentAt, job.restartedAt)))
                         * 1_000_000;
         long mean = jobTimeNanos.getPlain();
-        jobTimeNanos.setOpaque(mean + (nanos - mean) / Math.min(++measured, SMOOTHING));
+        jobTimeNanos.setOpaque(
+                mean + (Math.max(0, nanos) - mean) / Math.min(++measured, SMOOTHING));
         job.restartedAt = heardAt;
         end(job, result);
     }
@@ -219,16 +225,21 @@ public final class JobTracker {
     private void schedulePoll() {
         if (!polling && first != null) {
             polling = true;
+            polledAt = now() + unreadMillis;
             loop.schedule(
-                    now() + (host.rules().ackTimeout() > 0 ? POLL_MILLIS : SLOW_POLL_MILLIS),
+                    polledAt + (host.rules().ackTimeout() > 0 ? POLL_MILLIS : SLOW_POLL_MILLIS),
                     this::poll);
         }
     }
 
     private void poll() {
         polling = false;
+        long unread = loop.now() - polledAt;
+        if (!host.isReading()) {
+            unreadMillis += unread;
+        }
         JobRules rules = host.rules();
-        if (rules.ackTimeout() > 0 && first != null && !evicting && !expire(rules, loop.now())) {
+        if (rules.ackTimeout() > 0 && first != null && !evicting && !expire(rules, now())) {
             host.disconnect("no acknowledgement within " + rules.ackTimeout() + " ms");
         }
         schedulePoll();
@@ -253,7 +264,10 @@ public final class JobTracker {
                                             : Math.max(restartedAt, earlierExtendedAt));
             long allowed = job.extension > 0 ? job.extension : rules.ackTimeout();
             if (job.state == Job.State.RUNNING && now - start >= allowed) {
-                boolean responsive = extended ? now - heardAt < allowed / 2 : overtaken;
+                boolean responsive =
+                        extended
+                                ? now - heardAt < allowed / 2 || hasLongerExtension(now)
+                                : overtaken;
                 if (!timeOut(job, responsive, rules)) {
                     return false;
                 }
@@ -262,12 +276,26 @@ public final class JobTracker {
             earlierExtendedAt =
                     Math.max(
                             earlierExtendedAt,
-                            job.state == Job.State.RUNNING && extended ? now : Job.NEVER);
+                            job.state == Job.State.RUNNING && extended && !concurrent
+                                    ? now
+                                    : Job.NEVER);
             running |= job.state == Job.State.RUNNING;
         }
         return running
                 || !host.isFull()
                 || now - Math.max(timedOutAt, heardAt) < rules.ackTimeout();
+    }
+
+    /** A member that has asked for more time owes no sign of life until then. */
+    private boolean hasLongerExtension(long now) {
+        for (Job job = first; job != null; job = job.next) {
+            if (job.state == Job.State.RUNNING
+                    && job.extension > 0
+                    && now - job.extendedAt < job.extension / 2) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** False if the member must be disconnected. */
@@ -284,9 +312,11 @@ public final class JobTracker {
             return true;
         }
         suspect = job;
-        if (!rules.ordered() && host.hasOtherMembers()) {
+        if (!rules.ordered() && !concurrent && host.hasOtherMembers()) {
             for (Job behind = job.next; behind != null; behind = behind.next) {
-                if (behind.state == Job.State.RUNNING && behind.extendedAt == Job.NEVER) {
+                if (behind.state == Job.State.RUNNING
+                        && behind.extendedAt == Job.NEVER
+                        && timedOutAt - behind.sentAt >= rules.ackTimeout() / 2) {
                     markOverdue(behind, Kind.STALLED);
                 }
             }
@@ -311,6 +341,6 @@ public final class JobTracker {
 
     /** The shard's latest reading, so that a job costs no reading of the clock. */
     private long now() {
-        return loop.meter().latencies().now();
+        return loop.meter().latencies().now() - unreadMillis;
     }
 }

@@ -87,6 +87,11 @@ public interface Connection {
     /** Back-pressure: stops or resumes reading from the peer. */
     void setReading(boolean reading);
 
+    /** The latest value of {@link #setReading}. */
+    default boolean isReading() {
+        return true;
+    }
+
     /** Flushes what was sent, then closes, also when the peer does not read; idempotent. */
     void close();
 

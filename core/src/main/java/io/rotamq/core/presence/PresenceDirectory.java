@@ -5,6 +5,7 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.presence.PresenceRecord.Holder;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,14 @@ public final class PresenceDirectory implements Registry.Watcher {
     private final Set<Long> activeSerials = ConcurrentHashMap.newKeySet();
     private final AtomicLong serials = new AtomicLong();
     private volatile long base;
+    private volatile long baseRevision = Registry.ABSENT;
+
+    /** A lower base is damaged, or would repeat numbers after a restore. */
+    private volatile long minimumBase = 1;
+
+    /** Counts the changes after which a record may be abandoned or lost. */
+    private final AtomicLong disturbances = new AtomicLong();
+
     private volatile long highestNumber;
     private volatile long revision;
     private volatile boolean current;
@@ -71,6 +80,7 @@ public final class PresenceDirectory implements Registry.Watcher {
         Registry registry = new LocalRegistry(store);
         PresenceDirectory directory =
                 new PresenceDirectory(registry, new Standalone(clock.wallMillis()), ports);
+        directory.minimumBase = directory.nextBase(clock.wallMillis());
         registry.watch(directory);
         return directory;
     }
@@ -93,6 +103,7 @@ public final class PresenceDirectory implements Registry.Watcher {
     public void snapshot(List<Registry.Entry> entries, long at) {
         current = false;
         base = 0;
+        baseRevision = Registry.ABSENT;
         Set<String> gone = new HashSet<>(holders.keySet());
         for (Registry.Entry entry : entries) {
             if (entry.key().startsWith(PresenceRecord.PREFIX)) {
@@ -101,7 +112,11 @@ public final class PresenceDirectory implements Registry.Watcher {
             apply(entry.key(), entry);
         }
         holders.keySet().removeAll(gone);
+        if (base + at < highestNumber) {
+            minimumBase = highestNumber;
+        }
         applied(at);
+        disturbances.incrementAndGet();
         current = true;
     }
 
@@ -125,11 +140,22 @@ public final class PresenceDirectory implements Registry.Watcher {
 
     private void apply(String key, Registry.@Nullable Entry entry) {
         if (key.equals(PresenceRecord.BASE_KEY)) {
-            base = entry == null ? 0 : Long.parseLong(entry.value());
+            base =
+                    entry == null || !entry.value().matches("\\d{1,18}")
+                            ? 0
+                            : Long.parseLong(entry.value());
+            baseRevision = entry == null ? Registry.ABSENT : entry.revision();
         } else if (key.startsWith(PresenceRecord.PREFIX)) {
-            holders.compute(
-                    key.substring(PresenceRecord.PREFIX.length()),
-                    (_, _) -> entry == null ? null : PresenceRecord.parse(entry).holder());
+            String clientId = key.substring(PresenceRecord.PREFIX.length());
+            Holder before =
+                    entry == null
+                            ? holders.remove(clientId)
+                            : holders.put(clientId, PresenceRecord.parse(entry).holder());
+            if (entry != null && before != null) {
+                disturbances.incrementAndGet();
+            }
+        } else if (RegistryKey.parse(key) instanceof RegistryKey.OfNode) {
+            disturbances.incrementAndGet();
         }
     }
 
@@ -138,9 +164,17 @@ public final class PresenceDirectory implements Registry.Watcher {
         highestNumber = Math.max(highestNumber, base + at);
     }
 
-    /** 0 until the registry has one. */
+    /** 0 until the registry has a usable one. */
     long base() {
-        return base;
+        return base < minimumBase ? 0 : base;
+    }
+
+    long baseRevision() {
+        return baseRevision;
+    }
+
+    long disturbances() {
+        return disturbances.get();
     }
 
     /** No connection that this node has heard of has a higher number. */
@@ -150,7 +184,7 @@ public final class PresenceDirectory implements Registry.Watcher {
 
     /** Above all earlier numbers, which grow by less than a thousand a millisecond. */
     long nextBase(long wallMillis) {
-        return Math.max(wallMillis * 1_000, highestNumber);
+        return Math.max(wallMillis * 1_000, Math.max(minimumBase, highestNumber));
     }
 
     boolean isCurrent() {

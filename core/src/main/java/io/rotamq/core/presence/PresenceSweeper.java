@@ -13,7 +13,10 @@ public final class PresenceSweeper {
 
     private static final long INTERVAL_MILLIS = 1_000;
 
-    /** Every so many sweeps also take other nodes' share, since those may have presence off. */
+    /**
+     * Every so many sweeps run without a cause, and take other nodes' share too: those may have
+     * presence off.
+     */
     private static final int FULL_SWEEP = 10;
 
     private static final int MAX_CONCURRENT = 256;
@@ -23,6 +26,7 @@ public final class PresenceSweeper {
     private final Deque<String> abandoned = new ArrayDeque<>();
     private int running;
     private long sweeps;
+    private long swept;
 
     public PresenceSweeper(ShardPresence shard) {
         this.shard = shard;
@@ -36,11 +40,16 @@ public final class PresenceSweeper {
 
     private void sweep() {
         shard.loop.schedule(shard.loop.now() + INTERVAL_MILLIS, this::sweep);
+        boolean all = ++sweeps % FULL_SWEEP == 0;
+        long disturbances = directory.disturbances();
+        if (!all && disturbances == swept) {
+            return;
+        }
         directory.connections.values().forEach(Runnable::run);
         if (running > 0 || !directory.isCurrent()) {
             return;
         }
-        boolean all = ++sweeps % FULL_SWEEP == 0;
+        swept = disturbances;
         directory.forEachHolder(
                 (clientId, holder) -> {
                     if (directory.isAbandoned(holder)

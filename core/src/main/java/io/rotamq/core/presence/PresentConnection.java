@@ -81,11 +81,12 @@ public final class PresentConnection {
             return;
         }
 
+        long baseRevision = directory.baseRevision();
         long base = directory.base();
         if (base == 0) {
             String value = Long.toString(directory.nextBase(shard.loop.clock().wallMillis()));
             shard.write(
-                    new Registry.Write(PresenceRecord.BASE_KEY, value, Registry.ABSENT, false),
+                    new Registry.Write(PresenceRecord.BASE_KEY, value, baseRevision, false),
                     _ -> shard.loop.execute(this::attemptOnceKnown),
                     _ -> attemptOnceKnown(),
                     () -> retry(RETRY_MILLIS));

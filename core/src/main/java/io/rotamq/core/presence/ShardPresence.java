@@ -151,7 +151,7 @@ public final class ShardPresence {
         int qos = Math.min(1, loop.settings().protocol().maximumQos());
         Consumer<PublishResult.Refused> refused =
                 why -> {
-                    if (attempt < MAX_ATTEMPTS && why != PublishResult.Refused.BACKLOG_FULL) {
+                    if (attempt < (lacksRoom(why) ? 2 : MAX_ATTEMPTS)) {
                         loop.schedule(
                                 loop.now() + RETRY_MILLIS,
                                 () -> publish(topic, payload, publisher, attempt + 1, then));
@@ -180,5 +180,14 @@ public final class ShardPresence {
                                 }
                             });
         }
+    }
+
+    /** Only consumers make room, and their logins must not wait for it. */
+    private boolean lacksRoom(PublishResult.Refused why) {
+        return switch (why) {
+            case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL -> true;
+            case NO_QUORUM, STORE_FAILED, STREAM_UNAVAILABLE ->
+                    !loop.storage().canStore() && !loop.storage().isUnavailable();
+        };
     }
 }

@@ -86,6 +86,11 @@ public final class SourceDeliveries {
         return false;
     }
 
+    public boolean isReading() {
+        Connection to = sender.connection();
+        return to == null || to.isReading();
+    }
+
     /** Ends a membership, and the connection so that the client notices. */
     public void expel(SubscriptionFilter group, String reason) {
         if (session.isOnline() && session.subscriptionEditor().unsubscribe(group)) {

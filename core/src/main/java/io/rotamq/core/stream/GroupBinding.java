@@ -145,7 +145,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
                                         host.loop(member.recipient().shard())));
             }
             connected = next;
-            next.values().forEach(MemberConsumer::widenWindow);
+            next.values().forEach(MemberConsumer::refresh);
             // An MQTT 3 member may have subscribed before the option was set.
             consumers =
                     next.values().stream()

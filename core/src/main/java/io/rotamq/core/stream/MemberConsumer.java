@@ -16,12 +16,14 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,10 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     private final Supplier<JobRules> rules;
     private final JobTracker tracker;
     private final int sessionLimit;
+
+    /** A copy, so that no key changes its owner in the middle of a round of dispatching. */
+    private KeyFilter keys = KeyFilter.ALL_KEYS;
+
     private final @Nullable ConnectionDetails connection;
 
     /** Written by the stream's shard. */
@@ -81,8 +87,9 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
                 && (rules().explicit() || member.grant().explicitSettlement());
     }
 
-    /** Makes room in the session's window for a {@code max-inflight} above its size. */
-    void widenWindow() {
+    /** Takes up the member's key filter, and a {@code max-inflight} above its window's size. */
+    void refresh() {
+        keys = member.keys();
         int wanted = windowSize();
         ConnectionDetails now = session.connectionDetails();
         if (now != null && wanted > now.window()) {
@@ -110,7 +117,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
 
     @Override
     public KeyFilter keys() {
-        return member.keys();
+        return keys;
     }
 
     @Override
@@ -187,7 +194,15 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
 
     @Override
     public boolean hasOtherMembers() {
-        return member.group().roster().size() > 1;
+        Roster roster = member.group().roster();
+        return IntStream.range(0, roster.size())
+                .mapToObj(roster::member)
+                .anyMatch(other -> !other.equals(member) && other.recipient().isOnline());
+    }
+
+    @Override
+    public boolean isReading() {
+        return deliveries.isReading();
     }
 
     @Override

@@ -178,6 +178,21 @@ class ExplicitSettlementTest {
     }
 
     @Test
+    void oneExpiredExtensionLeavesALongerOneRunning() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
+        StreamClient a = explicit("a", 3);
+        world.publish(1, "long", "hung");
+        world.pass(300);
+        a.settle(a.seen.getFirst(), "extend 1h");
+        settle(a, a.seen.getLast(), "extend 5s");
+
+        world.pass(6_000);
+
+        assertThat(a.closed).isFalse();
+        assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("hung:0");
+    }
+
+    @Test
     void aLateSettlementCountsUntilTheJobIsSentAgain() {
         world.declare(
                 SubscriptionType.SHARED,

@@ -183,4 +183,37 @@ class JobDeadlineTest {
 
         assertThat(world.status().jobs().runnable()).isEqualTo(workers);
     }
+
+    @Test
+    void timeInWhichTheBrokerDoesNotReadAWorkerDoesNotCount() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
+        StreamClient a = world.consumer("a", 10);
+        world.publish(1, "k");
+        a.unread = true;
+        world.pass(10_000);
+        assertThat(a.closed).isFalse();
+
+        a.unread = false;
+        world.pass(1_500);
+
+        assertThat(a.closed).isTrue();
+    }
+
+    @Test
+    void aLoneWorkerKeepsItsPrefetchedJobsDespiteAnOfflineMember() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        StreamClient offline = world.connect("offline", 1, 3_600);
+        offline.subscribe(StreamWorld.GROUP, 1);
+        world.pass(300);
+        offline.kill();
+        StreamClient a = world.consumer("a", 20);
+        world.pass(300);
+        world.publish(5, "k");
+
+        world.pass(1_500);
+        a.work();
+        world.pass(500);
+
+        assertThat(a.payloads()).containsExactly("k:0", "k:1", "k:2", "k:3", "k:4", "k:0");
+    }
 }

@@ -2,7 +2,9 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -17,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,6 +67,48 @@ class PresenceSimulationTest {
         assertThat(events)
                 .extracting(StreamWorld::payload)
                 .anyMatch(each -> each.contains("node_lost"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "damaged", "-5"})
+    void aDamagedBaseIsReplaced(String value) {
+        StreamCluster world = cluster(new Random(1));
+        declare(world);
+        world.connect("device", 1, 0).kill();
+        world.pass(500);
+        world.instances
+                .get("n1")
+                .registry
+                .write(
+                        Registry.Write.put("p", value, false),
+                        new Registry.Answer() {
+                            @Override
+                            public void written(long revision) {}
+
+                            @Override
+                            public void conflicted(Registry.Entry present) {}
+
+                            @Override
+                            public void failed(String reason) {}
+                        });
+        world.pass(500);
+
+        world.connect("device", 1, 0);
+
+        assertThat(online(world.read(StreamWorld.STREAM, 0), false)).containsExactly("device");
+    }
+
+    @Test
+    void consumersCanLogInWhileTheDiskIsFull() {
+        StreamWorld world = standalone();
+        declare(world);
+        world.store.setFreeBytes(0);
+
+        StreamClient worker = world.connect("worker", 1, 0);
+        world.pass(3_000);
+
+        assertThat(worker.connected).isTrue();
+        assertThat(world.node.dropped(DropReason.STORAGE)).isEqualTo(1);
     }
 
     private static void declare(StreamWorld world) {

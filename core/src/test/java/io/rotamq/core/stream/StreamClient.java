@@ -53,6 +53,9 @@ final class StreamClient implements Connection {
     /** Sends PUBACK on receipt, and answers by a publish. */
     boolean explicit;
 
+    /** As if the broker had stopped reading it. */
+    boolean unread;
+
     /** The deliveries of an explicit client that it has yet to send PUBACK for. */
     final List<Seen> unreceived = new ArrayList<>();
 
@@ -290,6 +293,11 @@ final class StreamClient implements Connection {
 
     @Override
     public void setReading(boolean reading) {}
+
+    @Override
+    public boolean isReading() {
+        return !unread;
+    }
 
     @Override
     public void close() {

@@ -465,4 +465,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         }
         proceed();
     }
+
+    boolean isPaused(int reason) {
+        return (pauses & reason) != 0;
+    }
 }

@@ -280,6 +280,11 @@ final class MqttConnection implements Connection {
         }
     }
 
+    @Override
+    public boolean isReading() {
+        return !handler.isPaused(ConnectionHandler.BY_CORE);
+    }
+
     /** Flushes at once; the peer has {@code closeTimeout} to read it. */
     @Override
     public void close() {
