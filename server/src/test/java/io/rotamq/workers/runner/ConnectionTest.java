@@ -174,7 +174,7 @@ class ConnectionTest {
                     jobs --http localhost:8000                    | --http must be a URL
                     jobs --http http://user:s3cret@127.0.0.1      | must not contain a login
                     jobs --http http://127.0.0.1 -H s3cret        | --header: expected 'Name: value'
-                    jobs --http http://127.0.0.1 -H Host:s3cret   | Host cannot be set
+                    jobs --http http://127.0.0.1 -H Expect:s3cret | Expect cannot be set
                     jobs --http http://127.0.0.1 --header-file /  | is not a readable file
                     jobs --http https://127.0.0.1 --http-ca-file / | cannot read certificates
                     jobs -H a:b -- true                           | need --http

@@ -19,6 +19,9 @@ import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -216,6 +220,34 @@ class DurableGroupTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.0 200 OK||until the close",
+                "HTTP/1.1 103 Early Hints||HTTP/1.1 204 No Content|Connection: close||",
+                "HTTP/1.1 200 OK|Content-Length: 9||cut"
+            })
+    void understandsEveryFormOfASuccessfulAnswer(String answer) throws IOException {
+        declare("--max-attempts", "1");
+        List.of("first$", "second$").forEach(job -> publish("a", job));
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+                var work =
+                        work("--http=http://localhost:" + server.getLocalPort() + "/größe?a=1")) {
+            server.setSoTimeout(90_000);
+            for (int i = 0; i < 2; i++) {
+                try (Socket socket = server.accept();
+                        Scanner request = new Scanner(socket.getInputStream(), UTF_8)) {
+                    assertThat(request.useDelimiter("\\$").next())
+                            .startsWith("POST /gr%C3%B6%C3%9Fe?a=1 HTTP/1.1");
+                    socket.getOutputStream().write(answer.replace("|", "\r\n").getBytes(UTF_8));
+                }
+            }
+            awaitNoLag();
+
+            work.requestStop().awaitLog("2 done, 0 retried");
+        }
+    }
+
     @Test
     void anEndpointThatNeverAnswersCostsAnAttempt() throws IOException {
         declare();
@@ -254,7 +286,7 @@ class DurableGroupTest {
             work.awaitLog(
                     "0 abandoned; paused: cannot connect to 127.0.0.1:"
                             + port
-                            + ": connection refused");
+                            + ": Connection refused");
             assertThat(get(metrics, "/health")).startsWith("503 paused");
             Await.elapsed(Duration.ofSeconds(4));
             try (var endpoint =

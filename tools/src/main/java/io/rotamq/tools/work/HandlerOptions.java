@@ -1,8 +1,5 @@
 package io.rotamq.tools.work;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.work.handler.CommandHandler;
 import io.rotamq.tools.work.handler.HttpHandler;
@@ -11,8 +8,6 @@ import io.rotamq.tools.work.handler.RequestHeaders;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -51,23 +46,6 @@ final class HandlerOptions {
             return new CommandHandler(command);
         }
         OptionValues.require(command.isEmpty(), "give either --http or a command");
-        return new HttpHandler(
-                url,
-                new RequestHeaders(headers, headerFile),
-                caFile == null ? null : trusting(caFile));
-    }
-
-    private static SSLContext trusting(Path file) {
-        try {
-            return ((JdkSslContext)
-                            SslContextBuilder.forClient()
-                                    .sslProvider(SslProvider.JDK)
-                                    .trustManager(file.toFile())
-                                    .build())
-                    .context();
-        } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "--http-ca-file: cannot read certificates from " + file, e);
-        }
+        return new HttpHandler(url, new RequestHeaders(headers, headerFile), caFile);
     }
 }

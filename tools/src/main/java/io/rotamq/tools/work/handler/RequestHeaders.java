@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,10 +73,8 @@ public final class RequestHeaders {
         if (!name.matches("[\\w!#$%&'*+.^`|~-]+") || !value.matches("[\\t -~]*")) {
             throw new IllegalArgumentException(source + ": expected 'Name: value' in ASCII");
         }
-        try {
-            HttpRequest.newBuilder().header(name, value);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(source + ": " + name + " cannot be set", e);
+        if (name.matches("(?i)connection|content-length|transfer-encoding|expect|upgrade")) {
+            throw new IllegalArgumentException(source + ": " + name + " cannot be set");
         }
         headers.merge(name, value, (first, second) -> first + ", " + second);
     }
