@@ -38,7 +38,7 @@ abstract class GroupCases {
         List<DynamicTest> results = new ArrayList<>();
         for (Deployment brokers : DEPLOYMENTS) {
             Stream.of(GroupType.values())
-                    .filter(types.and(GroupType::isInThisRun))
+                    .filter(types.and(type -> type.isInThisRun(brokers)))
                     .forEach(type -> results.add(begin(new TestGroup(brokers, type), test)));
         }
         return results;

@@ -171,7 +171,7 @@ class GroupContractTest extends GroupCases {
 
     @TestFactory
     List<DynamicTest> aSlowMemberDelaysOnlyItsOwnKeys() {
-        return forEach(GroupType::isKeyShared, group -> assertOtherKeysFlow(group, 2_500));
+        return forEach(GroupType::isKeyShared, group -> assertOtherKeysFlow(group, 1_500));
     }
 
     @TestFactory

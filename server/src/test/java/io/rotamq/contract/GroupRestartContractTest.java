@@ -43,7 +43,7 @@ class GroupRestartContractTest {
     private static void assertRestartChangesNothing(Deployment brokers) {
         Map<TestGroup, ConnectPacket> groups = new LinkedHashMap<>();
         Stream.of(GroupType.values())
-                .filter(GroupType::isInThisRun)
+                .filter(type -> type.isInThisRun(brokers))
                 .forEach(type -> groups.put(new TestGroup(brokers, type), persistent()));
         groups.forEach(
                 (group, connect) -> {

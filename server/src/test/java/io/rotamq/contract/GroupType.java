@@ -21,8 +21,13 @@ enum GroupType {
     PLAIN_HASH_CLIENTID,
     PLAIN_HASH_TOPIC;
 
-    boolean isInThisRun() {
-        return Boolean.getBoolean("rotamq.full") || compareTo(DURABLE_EXCLUSIVE) <= 0;
+    /**
+     * The fast check tries {@code exclusive}, which is failover with one member, only standalone.
+     */
+    boolean isInThisRun(Deployment brokers) {
+        return Boolean.getBoolean("rotamq.full")
+                || (compareTo(DURABLE_EXCLUSIVE) <= 0
+                        && (brokers.size() == 1 || allowsSeveralMembers()));
     }
 
     boolean isDurable() {
