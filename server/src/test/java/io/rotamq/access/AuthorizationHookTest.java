@@ -197,4 +197,62 @@ class AuthorizationHookTest {
                     .containsExactly("yes");
         }
     }
+
+    @Test
+    void aSessionKeepsWhatTheServiceAllowedOnlyForTheSameAttributes() throws Exception {
+        try (HookService logins = new HookService()) {
+            configure("security.http.login.url: " + logins.url());
+            ConnectPacket device =
+                    ConnectPacket.v5("sited").lasting(60).resume().credentials("fleet", "x");
+            logins.answer(200, "{'result': 'allow', 'client_attrs': {'site': 'north'}}");
+            broker.client(device).subscribe("north/#", 1);
+            broker.client(device).ping();
+            assertThat(broker.json("clients show sited").path("subscriptions")).hasSize(1);
+
+            logins.answer(200, "{'result': 'allow', 'client_attrs': {'site': 'south'}}");
+            broker.client(device).ping();
+
+            assertThat(broker.json("clients show sited").path("subscriptions")).isEmpty();
+        }
+    }
+
+    @Test
+    void aFailedCallDoesNotRenewAnExpiredPermissionToSubscribe() throws Exception {
+        configure("security.http.authorize.cache: 0");
+        String failures = "rotamq_authorization_service_failures_total";
+        double before = broker.metric(failures);
+        RawClient client = client("lapsed");
+        client.subscribe("once", 0);
+        client.unsubscribe("once");
+
+        service.answer(503, "");
+
+        assertThat(client.trySubscribe(SubscribePacket.id(2).filter("once", 0)).code())
+                .isEqualTo(0x87);
+        assertThat(broker.metric(failures)).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aReloadDiscardsTheCachedAnswersButABanDoesNot() throws Exception {
+        RawClient client = client("cached");
+        assertThat(mayPublish(client, "t")).isTrue();
+        service.answer(_ -> Response.result("deny"));
+        // With a client on each shard, since each shard applies a ban by itself.
+        List<RawClient> banned =
+                IntStream.range(0, 8)
+                        .mapToObj(
+                                i ->
+                                        broker.client(
+                                                ConnectPacket.v5("b" + i)
+                                                        .credentials("banned", "x")))
+                        .toList();
+
+        broker.run("clients ban user banned");
+        banned.forEach(each -> each.expectDisconnect(0x87));
+
+        assertThat(mayPublish(client, "t")).isTrue();
+        assertThat(service.requests).hasSize(1);
+        configure("");
+        await().until(() -> !mayPublish(client, "t"));
+    }
 }

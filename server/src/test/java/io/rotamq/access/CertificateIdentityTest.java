@@ -9,6 +9,8 @@ import io.rotamq.testkit.SubscribePacket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -184,6 +186,61 @@ class CertificateIdentityTest {
                 RawClient client = ca.open(port, certificate)) {
             assertThat(client.tryConnect(ConnectPacket.v5("d1").credentials("claimed", "x")).code())
                     .isEqualTo(code);
+        }
+    }
+
+    @Test
+    void aRevokedIntermediateCaRevokesDevicesThatDoNotSendIt(@TempDir Path other) throws Exception {
+        TestCa root = new TestCa(other);
+        root.intermediate("factory").issue("leaf", "/CN=leaf");
+        joinWithFactory(other, "ca.pem");
+        joinWithFactory(other, "crl.pem");
+        String yaml = YAML.replace("ca.pem", "all-ca.pem").replace("crl.pem", "all-crl.pem");
+        try (ConfiguredBroker own = new ConfiguredBroker(other, yaml)) {
+            RawClient device = own.track(root.open(own.port("tls"), "factory/leaf"));
+            device.connect(ConnectPacket.v5("leaf"));
+
+            root.revoke("factory/ca");
+            joinWithFactory(other, "crl.pem");
+            own.reload(yaml);
+
+            device.expectDisconnect(0x87);
+            RawClient again = own.track(root.open(own.port("tls"), "factory/leaf"));
+            assertThat(again.tryConnect(ConnectPacket.v5("leaf")).code()).isEqualTo(0x87);
+        }
+    }
+
+    private static void joinWithFactory(Path root, String file) throws IOException {
+        Files.writeString(
+                root.resolve("all-" + file),
+                Files.readString(root.resolve(file))
+                        + Files.readString(root.resolve("factory").resolve(file)));
+    }
+
+    @Test
+    void whatAServiceAllowedStaysWithItsCertificateOverARestart(@TempDir Path other)
+            throws Exception {
+        TestCa own = new TestCa(other);
+        own.issue("a", "/CN=a");
+        own.issue("b", "/CN=b");
+        String tls = YAML.lines().filter(line -> line.startsWith("tls:")).findFirst().orElseThrow();
+        ConnectPacket nameless = ConnectPacket.v5("a").lasting(600).resume();
+        try (HookService service = new HookService();
+                ConfiguredBroker stored =
+                        new ConfiguredBroker(
+                                other, tls + "\nsecurity.http.authorize.url: " + service.url())) {
+            RawClient first = stored.track(own.open(stored.port("tls"), "a"));
+            first.connect(nameless);
+            first.subscribe("private/a", 1);
+            List<Integer> kept = new ArrayList<>();
+
+            for (String certificate : List.of("a", "b")) {
+                stored.restart();
+                stored.track(own.open(stored.port("tls"), certificate)).connect(nameless);
+                kept.add(stored.json("clients show a").path("subscriptions").size());
+            }
+
+            assertThat(kept).containsExactly(1, 0);
         }
     }
 

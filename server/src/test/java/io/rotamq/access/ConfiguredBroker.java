@@ -7,6 +7,10 @@ import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,6 +90,18 @@ final class ConfiguredBroker implements AutoCloseable {
 
     Cli run(String line) {
         return Cli.run((line + " --admin http://127.0.0.1:" + port("admin")).split(" "));
+    }
+
+    double metric(String name) throws IOException {
+        URI url = URI.create("http://127.0.0.1:" + port("admin") + "/metrics");
+        try (InputStream in = url.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name + " "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     JsonNode json(String line) {

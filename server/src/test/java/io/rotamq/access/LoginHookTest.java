@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -263,5 +264,58 @@ class LoginHookTest {
         allow("'acl': []");
         broker.client(ann("kept").lasting(600).resume()).ping();
         assertThat(broker.json("clients show kept").path("subscriptions")).isEmpty();
+    }
+
+    @Test
+    void aLiteralDenialIsNotEvadedByAWiderFilter() {
+        allow(
+                """
+                'acl': [{'permission': 'deny', 'action': 'all', 'topic': 'eq secret/x'},
+                {'permission': 'deny', 'action': 'all', 'topic': 'eq open/#'},
+                {'permission': 'allow', 'action': 'all', 'topic': '#'}]
+                """);
+        RawClient client = broker.client(ann("wide"));
+
+        assertThat(
+                        Stream.of("secret/x", "secret/+", "#", "open/#", "secret/y", "open/+")
+                                .map(filter -> subscribe(client, filter, 0)))
+                .containsExactly(0x87, 0x87, 0x87, 0x87, 0, 0);
+    }
+
+    @Test
+    void postsAFormIfTheContentTypeAsksForOne() throws Exception {
+        configure(
+                "security.http.login: {headers: ['Content-Type:"
+                    + " application/x-www-form-urlencoded'], body: '{\"u\": \"${username}\", \"p\":"
+                    + " \"${password}\"}'}");
+        broker.client(ConnectPacket.v5("c").credentials("a+b", AWKWARD));
+
+        Request request = service.requests.getFirst();
+        assertThat(request.headers().get("Content-Type"))
+                .containsExactly("application/x-www-form-urlencoded");
+        assertThat(Stream.of(request.body().split("&")).map(each -> URLDecoder.decode(each, UTF_8)))
+                .containsExactly("u=a+b", "p=" + AWKWARD);
+    }
+
+    @Test
+    void sendsAPasswordOverHttpsOnlyToAServiceWithATrustedCertificateForItsHost(@TempDir Path keys)
+            throws Exception {
+        String failures = "rotamq_logins_unavailable_total";
+        double before = broker.metric(failures);
+        try (HookService secure = HookService.https(new TestCa(keys).serverContext())) {
+            String login = "security.http.login.url: " + secure.url();
+            String trusted = "\nsecurity.http.ca: " + keys.resolve("ca.pem");
+            broker.reload(login);
+            assertThat(broker.login(ann("untrusted"))).isEqualTo(0x88);
+            broker.reload(login.replace("127.0.0.1", "localhost") + trusted);
+            assertThat(broker.login(ann("misnamed"))).isEqualTo(0x88);
+            assertThat(secure.requests).isEmpty();
+
+            broker.reload(login + trusted);
+
+            assertThat(broker.login(ann("trusted"))).isZero();
+            assertThat(secure.requests.getFirst().field("password")).isEqualTo("hunter2");
+        }
+        assertThat(broker.metric(failures)).isEqualTo(before + 2);
     }
 }

@@ -2,12 +2,14 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rotamq.core.client.Rate;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.SubscribePacket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Times here are lower bounds, which a slow machine cannot break. */
 @Timeout(120)
 class RateLimitTest {
+    private static final String PAUSES = "rotamq_rate_limit_pauses_total";
+
     @TempDir static Path directory;
     @AutoClose private static ConfiguredBroker broker;
 
@@ -86,14 +90,51 @@ class RateLimitTest {
     }
 
     @Test
-    void settlementsAreNotLimited() throws Exception {
+    void settlementsAreNotLimited(@TempDir Path other) throws Exception {
+        try (ConfiguredBroker stored =
+                new ConfiguredBroker(other, "limits.rate.users: [{user: worker, messages: 1/h}]")) {
+            stored.run("streams create jobs --topic jobs/# --partitions 1");
+            stored.run("streams subscribe jobs workers --type shared");
+            RawClient worker = stored.client(ConnectPacket.v5("w").credentials("worker", "x"));
+            worker.subscribe(
+                    SubscribePacket.id(1)
+                            .filter("$share/workers/jobs/#", 1)
+                            .user("settle", "explicit"));
+            RawClient device = stored.client(ConnectPacket.v5("d"));
+
+            for (int i = 0; i < 5; i++) {
+                device.publish("jobs/a", "x", 1);
+                worker.publish(worker.receive().properties().users().getLast().value(), "done", 1);
+            }
+
+            assertThat(stored.metric(PAUSES)).isZero();
+        }
+    }
+
+    @Test
+    void refusedSettlementsAreLimited() throws Exception {
         broker.reload("limits.rate.messages: 1/h");
-        RawClient worker = client("worker");
+        double before = broker.metric(PAUSES);
+        RawClient stray = client("stray");
 
         IntStream.range(0, 5)
-                .forEach(i -> worker.send(PublishPacket.of("$SYS/settle/" + i, "done")));
+                .forEach(i -> stray.send(PublishPacket.of("$SYS/settle/" + i, "done")));
 
-        assertThat(worker.ping().isOpen()).isTrue();
+        await().until(() -> broker.metric(PAUSES) == before + 1);
+        broker.reload("log.level: info");
+        assertThat(stray.ping().isOpen()).isTrue();
+    }
+
+    @Test
+    void theByteRateCountsTopicsAndProperties() throws Exception {
+        broker.reload("limits.rate.bytes: 1000/h");
+        double before = broker.metric(PAUSES);
+
+        client("long-topic").send(PublishPacket.of("t".repeat(2000), ""));
+        client("long-property").send(PublishPacket.of("t", "").user("k", "v".repeat(2000)));
+
+        await().until(() -> broker.metric(PAUSES) == before + 2);
+        broker.reload("log.level: info");
     }
 
     @Test

@@ -44,6 +44,10 @@ class RemoteKeysTest {
     }
 
     private static ConnectPacket with(ECKey key, String claims) throws JOSEException {
+        return ConnectPacket.v5("").credentials("jwt", token(key, claims));
+    }
+
+    private static String token(ECKey key, String claims) throws JOSEException {
         JWSObject token =
                 new JWSObject(
                         new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
@@ -51,7 +55,7 @@ class RemoteKeysTest {
                                 ("{'sub': 'ann', 'exp': 4102444800" + claims + "}")
                                         .replace('\'', '"')));
         token.sign(new ECDSASigner(key));
-        return ConnectPacket.v5("").credentials("jwt", token.serialize());
+        return token.serialize();
     }
 
     @Test
@@ -114,6 +118,36 @@ class RemoteKeysTest {
                     .containsExactly(0, 0x87);
             assertThat(broker.login(with(first, ", 'acl': [{'permission': 'perhaps'}]")))
                     .isEqualTo(0x86);
+        }
+    }
+
+    @Test
+    void theKeysOfAFormerUrlAreDroppedThoughTheNewOneFails() throws Exception {
+        publish(first);
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, yaml(""));
+                HookService next = new HookService()) {
+            RawClient connected = broker.client(with(first, ""));
+            next.answer(503, "");
+
+            broker.reload(yaml("").replace(provider.url(), next.url()));
+
+            connected.expectDisconnect(0x87);
+            assertThat(broker.login(with(first, ""))).isEqualTo(0x88);
+        }
+    }
+
+    @Test
+    void clientsThatShareATokenHaveTheirOwnRules() throws Exception {
+        publish(first);
+        String token = token(first, ", 'acl': {'sub': ['c/${clientid}']}");
+        try (ConfiguredBroker broker =
+                new ConfiguredBroker(directory, yaml("security.jwt.acl-claim: acl"))) {
+            SubscribePacket both = SubscribePacket.id(1).filter("c/a", 0).filter("c/b", 0);
+            RawClient a = broker.client(ConnectPacket.v5("a").credentials("jwt", token));
+            RawClient b = broker.client(ConnectPacket.v5("b").credentials("jwt", token));
+
+            assertThat(a.trySubscribe(both).codes()).containsExactly(0, 0x87);
+            assertThat(b.trySubscribe(both).codes()).containsExactly(0x87, 0);
         }
     }
 }

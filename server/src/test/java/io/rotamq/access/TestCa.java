@@ -23,23 +23,43 @@ final class TestCa {
     private final Map<String, SSLContext> contexts = new HashMap<>();
 
     TestCa(Path directory) throws Exception {
+        this(directory, "/CN=ca");
+    }
+
+    private TestCa(Path directory, String subjectAndIssuer) throws Exception {
         this.directory = directory;
         Files.createFile(directory.resolve("index"));
         Files.writeString(
                 directory.resolve("ca.cnf"),
                 "[ca]\ndefault_ca=c\n[c]\ndatabase=index\ndefault_md=sha256\ndefault_crl_days=2\n"
                         + "certificate=ca.pem\nprivate_key=ca.key\n");
-        openssl("req -x509 " + KEY + " -keyout ca.key -out ca.pem -subj /CN=ca");
+        openssl("req -x509 " + KEY + " -keyout ca.key -out ca.pem -subj " + subjectAndIssuer);
         issue("server", "/CN=localhost");
         writeList();
     }
 
-    /** Its alternative names are NAME.example and urn:device:NAME. */
+    /** An intermediate CA in the subdirectory NAME. */
+    TestCa intermediate(String name) throws Exception {
+        return new TestCa(
+                Files.createDirectory(directory.resolve(name)),
+                "/CN=" + name + " -CA ../ca.pem -CAkey ../ca.key");
+    }
+
+    SSLContext serverContext() throws IOException {
+        SslContextBuilder tls =
+                SslContextBuilder.forServer(
+                        directory.resolve("server.pem").toFile(),
+                        directory.resolve("server.key").toFile());
+        return ((JdkSslContext) tls.sslProvider(SslProvider.JDK).build()).context();
+    }
+
+    /** Its alternative names are NAME.example, urn:device:NAME and 127.0.0.1. */
     void issue(String name, String subject) throws Exception {
         openssl(
                 ("req -x509 -CA ca.pem -CAkey ca.key %s -keyout %2$s.key -out %2$s.pem -subj %3$s"
                                 + " -addext basicConstraints=CA:FALSE"
-                                + " -addext subjectAltName=DNS:%2$s.example,URI:urn:device:%2$s")
+                                + " -addext subjectAltName=DNS:%2$s.example,URI:urn:device:%2$s"
+                                + ",IP:127.0.0.1")
                         .formatted(KEY, name, subject));
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject as OpenSSL prints it with {@code -nameopt RFC2253}
  * @param dnsName the first subject alternative name of that type, as is {@code uri}
- * @param chain the certificate, then the issuers that the client sent; empty if a proxy verified it
+ * @param chain the certificate, then its issuers, sent or configured; empty if a proxy verified it
  */
 public record PeerCertificate(
         @Nullable String commonName,

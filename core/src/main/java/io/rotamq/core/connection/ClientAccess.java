@@ -6,6 +6,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Answer;
 import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.mqtt.Packet;
@@ -18,12 +19,13 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes one connection's requests, and caches the answers of an authorization service. An
- * answer that has just expired is used while it is refreshed, and for as long as the service fails.
- * Owned by the connection's shard.
+ * answer about a publish that has just expired is used while it is refreshed, and for as long as
+ * the service fails. Owned by the connection's shard.
  */
 final class ClientAccess {
     private static final int MAX_CACHE_BYTES = 128 * 1024;
@@ -37,6 +39,7 @@ final class ClientAccess {
     private @Nullable SequencedMap<AccessRequest, Entry> cache;
 
     private int cacheBytes;
+    private long settingsVersion;
 
     /** Publishers repeat their topic, which then needs no key. */
     private @Nullable Entry latest;
@@ -61,6 +64,7 @@ final class ClientAccess {
         this.loop = loop;
         this.authorizer = authorizer;
         this.identity = identity;
+        this.settingsVersion = authorizer.settingsVersion();
     }
 
     RateLimit rateLimit() {
@@ -136,23 +140,36 @@ final class ClientAccess {
             then.run();
             return;
         }
+        call(
+                next,
+                answer -> {
+                    store(entry(next), answer);
+                    while (answer.failed() && !requests.isEmpty()) {
+                        store(entry(requests.remove()), answer);
+                    }
+                    ask(requests, wanted, then);
+                });
+    }
+
+    private void call(AccessRequest request, Consumer<Answer> then) {
         authorizer.ask(
                 identity,
-                next,
+                request,
                 answer ->
                         loop.execute(
                                 () -> {
-                                    store(entry(next), answer);
-                                    while (answer.failed() && !requests.isEmpty()) {
-                                        store(entry(requests.remove()), answer);
+                                    if (answer.failed()) {
+                                        loop.meter().count(Counter.AUTHORIZATION_FAILURES);
                                     }
-                                    ask(requests, wanted, then);
+                                    then.accept(answer);
                                 }));
     }
 
     /** After a reload, each answer is asked for again before it is used. */
-    void expire() {
-        if (cache != null) {
+    void expireIfReloaded() {
+        long before = settingsVersion;
+        settingsVersion = authorizer.settingsVersion();
+        if (cache != null && settingsVersion != before) {
             cache.values()
                     .forEach(
                             entry -> {
@@ -172,8 +189,7 @@ final class ClientAccess {
         }
         if (!entry.refreshing) {
             entry.refreshing = true;
-            authorizer.ask(
-                    identity, entry.request, answer -> loop.execute(() -> store(entry, answer)));
+            call(entry.request, answer -> store(entry, answer));
         }
         return true;
     }
@@ -181,7 +197,9 @@ final class ClientAccess {
     private void store(Entry entry, Answer answer) {
         entry.refreshing = false;
         entry.refreshAt = loop.now() + answer.validMillis();
-        if (answer.failed() && entry.answered) {
+        if (answer.failed()
+                && entry.answered
+                && entry.request instanceof AccessRequest.Publishing) {
             entry.usableUntil = Long.MAX_VALUE;
         } else {
             entry.answered = !answer.failed();

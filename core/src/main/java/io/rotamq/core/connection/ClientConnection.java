@@ -154,8 +154,10 @@ public final class ClientConnection implements AttachedClient {
     private void receive(Packet packet, ConnectionState peer) {
         switch (packet) {
             case Publish publish -> {
-                reads.count(publish);
-                publishes(peer).receive(publish);
+                boolean settled = publishes(peer).receive(publish);
+                if (!settled && !closed) {
+                    reads.count(publish);
+                }
             }
             case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
             case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
@@ -412,7 +414,7 @@ public final class ClientConnection implements AttachedClient {
     @Override
     public void accessChanged() {
         if (state != null) {
-            state.access.expire();
+            state.access.expireIfReloaded();
             reads.limit(loop, state.identity, state.access.rateLimit());
         }
     }

@@ -84,6 +84,9 @@ public final class ConnectHandler {
             result = authenticator.authenticate(connect, info);
         }
         if (result instanceof Authenticator.Result.Refused(var code, var reason)) {
+            if (code == ReasonCode.SERVER_UNAVAILABLE) {
+                loop.meter().count(Counter.LOGINS_UNAVAILABLE);
+            }
             refuse(connect, client, code, reason);
             return;
         }
@@ -123,6 +126,9 @@ public final class ConnectHandler {
 
     private void willAnswered(
             Connect connect, Login login, Authorizer.Answer answer, ClientConnection client) {
+        if (answer.failed()) {
+            loop.meter().count(Counter.AUTHORIZATION_FAILURES);
+        }
         if (client.isClosed()) {
             return;
         }

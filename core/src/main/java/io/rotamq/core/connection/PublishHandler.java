@@ -67,9 +67,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         this.throttled = throttled;
     }
 
-    void receive(Publish publish) {
+    /** True if the publish settled a job. */
+    boolean receive(Publish publish) {
         if (!isSupported(publish)) {
-            return;
+            return false;
         }
         if (publish.qos() > 0 && !takeQuota(publish)) {
             client.violation(
@@ -77,16 +78,20 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                     "more unfinished publishes than the Receive Maximum of "
                             + receiveMaximum()
                             + " (mqtt.receive-maximum-overrun: slow would accept them)");
-            return;
+            return false;
         }
         if (publish.qos() == 2 && peer.session().state().awaitsPubrel(publish.packetId())) {
             repeated(publish);
-            return;
+            return false;
         }
         if (ConnectionJobs.isSettleTopic(publish.topic())) {
-            settle(publish);
-            return;
+            return settle(publish);
         }
+        route(publish);
+        return false;
+    }
+
+    private void route(Publish publish) {
         loop.meter().count(Counter.PUBLISHES_RECEIVED);
         loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
         if (!admit(publish)) {
@@ -129,7 +134,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     /** A settlement reaches no subscriber, so it needs no permission. */
-    private void settle(Publish publish) {
+    private boolean settle(Publish publish) {
         ConnectionJobs.Refusal refusal = SourceDeliveries.settle(peer.session(), publish);
         if (refusal == null) {
             accepted(publish, Accepted.COMPLETE);
@@ -142,6 +147,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                             refusal.reason() + ": " + publish.topic());
             reject(publish, refusal.code(), refusal.reason());
         }
+        return refusal == null;
     }
 
     /** Checks permission and characters; false if the publish was rejected. */

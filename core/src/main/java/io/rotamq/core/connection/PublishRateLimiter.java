@@ -6,6 +6,7 @@ import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.TokenBucket;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Publish;
@@ -42,18 +43,16 @@ final class PublishRateLimiter {
 
     /** Counts a publish; true if reading must pause until {@code resume} runs. */
     boolean exceeds(Publish publish) {
-        if (publish.topic().startsWithDollar()
-                && publish.topic().toString().startsWith("$SYS/settle/")) {
-            return false;
-        }
+
         long now = loop.now();
         long forMessages = messages == null ? 0 : messages.take(1, now);
-        long forBytes = bytes == null ? 0 : bytes.take(publish.payload().length, now);
+        long forBytes = bytes == null ? 0 : bytes.take(size(publish), now);
         if (forMessages == 0 && forBytes == 0) {
             return false;
         }
         cancel();
         resumesAt = now + Math.max(forMessages, forBytes);
+        loop.meter().count(Counter.RATE_LIMIT_PAUSES);
         timer =
                 loop.schedule(
                         resumesAt,
@@ -67,6 +66,12 @@ final class PublishRateLimiter {
                         identity,
                         forMessages >= forBytes ? "over its message rate" : "over its byte rate");
         return true;
+    }
+
+    private static long size(Publish publish) {
+        return (long) publish.topic().length()
+                + publish.properties().length
+                + publish.payload().length;
     }
 
     void cancel() {

@@ -15,7 +15,6 @@ import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -137,15 +136,15 @@ public final class SessionAuthorization {
     }
 
     /**
-     * What an authorization service once allowed stays with the same user. It is not passed on to
+     * What an authorization service once allowed stays with the same login. It is not passed on to
      * another, and does not stand in for the rules of an earlier login.
      */
-    private static @Nullable String denial(
+    private @Nullable String denial(
             Identity client, Identity previous, Function<Identity, Decision> request) {
         Decision decision = request.apply(client);
         if (decision.equals(Decision.ASK)) {
             boolean stays =
-                    Objects.equals(client.username(), previous.username())
+                    authorizer.isSameLogin(previous, client)
                             && request.apply(previous).equals(Decision.ASK);
             return stays ? null : "it was allowed for another login";
         }

@@ -70,6 +70,16 @@ public interface Authorizer {
         return false;
     }
 
+    /** Whether the service's answers about {@code previous} hold for {@code client} too. */
+    default boolean isSameLogin(Identity previous, Identity client) {
+        return Objects.equals(previous.username(), client.username());
+    }
+
+    /** Changes when the service's answers must no longer be reused. */
+    default long settingsVersion() {
+        return 0;
+    }
+
     /** Obtains a decision that was {@link Decision#ASK}. Answers once, on any thread. */
     default void ask(Identity client, AccessRequest request, Consumer<Answer> then) {
         then.accept(new Answer(Decision.ASK, 0, true));

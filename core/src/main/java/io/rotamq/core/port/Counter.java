@@ -66,7 +66,11 @@ public enum Counter {
     PAGED_IN("paged_in", "Queued messages taken from pages on disk"),
     DEAD_LETTERS("dead_letters", "Messages published to a dead-letter topic"),
     ACK_TIMEOUTS(
-            "ack_timeouts", "Connections closed because a delivery was not acknowledged in time");
+            "ack_timeouts", "Connections closed because a delivery was not acknowledged in time"),
+    RATE_LIMIT_PAUSES("rate_limit_pauses", "Times that a client over its rate was slowed"),
+    LOGINS_UNAVAILABLE("logins_unavailable", "Logins refused because they could not be checked"),
+    AUTHORIZATION_FAILURES(
+            "authorization_service_failures", "Failed calls to the authorization service");
 
     private final String metric;
     private final String help;

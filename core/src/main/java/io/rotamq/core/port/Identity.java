@@ -23,6 +23,11 @@ public record Identity(
     /** No user name contains it [MQTT-1.5.4-2]. */
     private static final char RULES_SEPARATOR = '\0';
 
+    /** Clients with one token share its grant, but the parsed rules contain the client's names. */
+    public Identity {
+        grant = grant.rules() == null ? grant : grant.withRules(grant.rules());
+    }
+
     public Identity(
             String clientId,
             @Nullable String username,

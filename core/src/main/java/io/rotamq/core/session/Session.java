@@ -132,7 +132,14 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /** The client that is connected, or was connected last. */
     public Identity identity() {
-        return identity != null ? identity : Identity.offline(clientId, state.record().username());
+        if (identity != null) {
+            return identity;
+        }
+        Identity offline = Identity.offline(clientId, state.record().username());
+        if (offline.grant().rules() != null) {
+            identity = offline; // so that its rules are parsed once
+        }
+        return offline;
     }
 
     /** To be called before {@link SessionState#connected}, which stores the user name. */

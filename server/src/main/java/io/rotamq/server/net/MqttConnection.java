@@ -382,7 +382,9 @@ final class MqttConnection implements Connection {
                                 listener,
                                 remote,
                                 tls.getPeerPrincipal().getName(),
-                                PeerCertificates.of(tls.getPeerCertificates()));
+                                PeerCertificates.of(
+                                        tls.getPeerCertificates(),
+                                        channel.attr(PeerCertificates.AUTHORITIES).get()));
             }
             return certified;
         } catch (SSLPeerUnverifiedException none) {

@@ -4,11 +4,14 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxySSLTLV;
 import io.netty.handler.codec.haproxy.HAProxyTLV;
+import io.netty.util.AttributeKey;
 import io.rotamq.core.client.PeerCertificate;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the names of a verified client certificate, from the handshake or from a proxy. */
 final class PeerCertificates {
+    /** The certificates of {@code tls.client-ca} that a handshake trusts. */
+    static final AttributeKey<List<X509Certificate>> AUTHORITIES =
+            AttributeKey.valueOf(PeerCertificates.class, "authorities");
+
     // The tags of GeneralName (RFC 5280).
     private static final int DNS_NAME = 2;
     private static final int URI = 6;
@@ -40,7 +47,7 @@ final class PeerCertificates {
 
     private PeerCertificates() {}
 
-    static PeerCertificate of(Certificate[] chain) {
+    static PeerCertificate of(Certificate[] chain, List<X509Certificate> authorities) {
         X509Certificate own = (X509Certificate) chain[0];
         String subject = own.getSubjectX500Principal().getName(X500Principal.RFC2253, KEYWORDS);
         return new PeerCertificate(
@@ -48,7 +55,36 @@ final class PeerCertificates {
                 subject,
                 alternativeName(own, DNS_NAME),
                 alternativeName(own, URI),
-                Stream.of(chain).map(each -> serial((X509Certificate) each)).toList());
+                withIssuers(chain, authorities).stream().map(PeerCertificates::serial).toList());
+    }
+
+    /** A client need not send an intermediate CA that the broker has, and that may be revoked. */
+    private static List<X509Certificate> withIssuers(
+            Certificate[] presented, List<X509Certificate> authorities) {
+        List<X509Certificate> chain = new ArrayList<>();
+        Stream.of(presented).forEach(each -> chain.add((X509Certificate) each));
+        for (int i = 0; i < chain.size(); i++) {
+            for (X509Certificate authority : authorities) {
+                if (isIntermediateOf(authority, chain.get(i)) && !chain.contains(authority)) {
+                    chain.add(authority);
+                }
+            }
+        }
+        return chain;
+    }
+
+    private static boolean isIntermediateOf(X509Certificate authority, X509Certificate issued) {
+        X500Principal name = authority.getSubjectX500Principal();
+        if (!name.equals(issued.getIssuerX500Principal())
+                || name.equals(authority.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            issued.verify(authority.getPublicKey()); // a CA with a new key may keep its name
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
     }
 
     /** Null unless the proxy was shown a certificate and verified it. */

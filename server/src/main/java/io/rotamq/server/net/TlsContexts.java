@@ -9,6 +9,7 @@ import io.rotamq.cluster.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -110,7 +111,10 @@ final class TlsContexts {
                 throw new IOException(
                         "TLS: client certificates need CA certificates: set tls.client-ca");
             }
-            builder.trustManager(PemFiles.certificates(clientCa));
+            X509Certificate[] authorities = PemFiles.certificates(clientCa);
+            SslContext context = builder.trustManager(authorities).build();
+            context.attributes().attr(PeerCertificates.AUTHORITIES).set(List.of(authorities));
+            return context;
         }
         return builder.build();
     }

@@ -14,6 +14,7 @@ import io.rotamq.server.config.settings.IdentitySettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.security.external.LoginHook;
+import io.rotamq.server.security.external.LoginRules;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -90,7 +91,12 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
         if (hook != null || identity.usesCertificates()) {
             ConnectionInfo info = connection.get();
             if (hook != null && needsHook(connect, info)) {
-                hook.login(connect, info, certificateName(info), wanted, then);
+                hook.login(
+                        connect,
+                        info,
+                        certificateName(info),
+                        wanted,
+                        result -> then.accept(withCertificate(result, connect, info)));
                 return true;
             }
             if (isNamedByCertificate(info)) {
@@ -113,6 +119,24 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
 
     @Override
     public Result authenticate(Connect connect, ConnectionInfo info) {
+        return withCertificate(verify(connect, info), connect, info);
+    }
+
+    /** An authorization service may decide by the certificate, so the session records it. */
+    private Result withCertificate(Result result, Connect connect, ConnectionInfo info) {
+        PeerCertificate certificate = info.certificate();
+        if (certificate == null
+                || settings.http().authorize() == null
+                || !(result instanceof Result.Accepted accepted)) {
+            return result;
+        }
+        LoginGrant grant = accepted.identify(connect.clientId(), connect.username(), info).grant();
+        return new Result.Accepted(
+                accepted.token(),
+                grant.withRules(LoginRules.withCertificate(grant.rules(), certificate)));
+    }
+
+    private Result verify(Connect connect, ConnectionInfo info) {
         if (hook != null && needsHook(connect, info)) {
             return NOT_ASKED;
         }

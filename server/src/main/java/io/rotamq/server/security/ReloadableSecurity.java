@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +42,7 @@ public final class ReloadableSecurity
     private final boolean filtersDeliveries;
     private final Function<Identity, Result.@Nullable Refused> bans;
     private volatile Snapshot current;
+    private final AtomicLong reloads = new AtomicLong();
     private volatile Runnable onChange = () -> {};
 
     private record Snapshot(
@@ -115,6 +117,7 @@ public final class ReloadableSecurity
         Snapshot next = Snapshot.load(settings, current);
         return () -> {
             current = next;
+            reloads.incrementAndGet();
             onChange.run();
         };
     }
@@ -227,6 +230,16 @@ public final class ReloadableSecurity
     @Override
     public boolean asksService() {
         return current.security().authorizer().asksService();
+    }
+
+    @Override
+    public boolean isSameLogin(Identity previous, Identity client) {
+        return current.security().authorizer().isSameLogin(previous, client);
+    }
+
+    @Override
+    public long settingsVersion() {
+        return reloads.get();
     }
 
     @Override

@@ -43,12 +43,15 @@ final class RemoteKeySet {
 
     private record Fetched(String text, JwtKeySet keys) {}
 
-    /** Starts with the keys of {@code previous}, so that a reload disconnects nobody. */
+    /** Takes over the keys of the same URL, so that a reload disconnects nobody. */
     RemoteKeySet(SecuritySettings security, @Nullable RemoteKeySet previous) throws IOException {
         this.settings = security.jwt();
         this.http = new HttpCaller(security.http(), MAX_BYTES);
         this.request = HttpRequest.newBuilder(HttpCaller.url(KEY, settings.jwksUrl())).build();
-        Fetched earlier = previous == null ? null : previous.fetched;
+        Fetched earlier =
+                previous == null || !previous.request.uri().equals(request.uri())
+                        ? null
+                        : previous.fetched;
         if (earlier != null) {
             fetched = new Fetched(earlier.text(), JwtKeySet.parse(earlier.text(), KEY, settings));
         }

@@ -1,6 +1,7 @@
 package io.rotamq.server.security.external;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.ParsedRules;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -12,7 +13,6 @@ import io.rotamq.server.security.external.Hook.Reply;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,6 @@ public final class AuthorizerChain implements Authorizer {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
     private static final Decision DENIED =
             new Decision.Denied("denied by the authorization service");
-    private static final int KEPT = 65_536;
 
     /** How long a failed call is not repeated for the same request. */
     private static final long RETRY_MILLIS = 1_000;
@@ -32,10 +31,6 @@ public final class AuthorizerChain implements Authorizer {
     private final Authorizer acl;
     private final @Nullable Hook hook;
     private final long cacheMillis;
-
-    /** Parsed rules. Two loops may parse those of one client at once, which is harmless. */
-    private final AtomicReferenceArray<@Nullable LoginRules> kept =
-            new AtomicReferenceArray<>(KEPT);
 
     private AuthorizerChain(Authorizer acl, HttpSettings http) throws IOException {
         this.acl = acl;
@@ -126,6 +121,18 @@ public final class AuthorizerChain implements Authorizer {
         return hook != null;
     }
 
+    /** Compares what the service is told, apart from the address, which often changes. */
+    @Override
+    public boolean isSameLogin(Identity previous, Identity client) {
+        return Objects.equals(previous.username(), client.username())
+                && traitsOf(previous).equals(traitsOf(client));
+    }
+
+    private static Map<String, String> traitsOf(Identity client) {
+        LoginRules rules = rulesOf(client);
+        return rules == null ? Map.of() : rules.traits();
+    }
+
     @Override
     public void ask(Identity client, AccessRequest request, Consumer<Answer> then) {
         if (hook == null) {
@@ -173,18 +180,17 @@ public final class AuthorizerChain implements Authorizer {
         };
     }
 
-    private @Nullable LoginRules rulesOf(Identity client) {
+    private static @Nullable LoginRules rulesOf(Identity client) {
         String stored = client.grant().rules();
         if (stored == null) {
             return null;
         }
-        int hash = client.clientId().hashCode();
-        int slot = (hash ^ hash >>> 16) & KEPT - 1;
-        LoginRules known = kept.get(slot);
-        if (known == null || !known.client().equals(client)) {
-            known = LoginRules.of(client, stored);
-            kept.set(slot, known);
+        ParsedRules cache = client.grant().parsed();
+        if (cache.get() instanceof LoginRules known) {
+            return known;
         }
-        return known;
+        LoginRules rules = LoginRules.of(client, stored);
+        cache.set(rules);
+        return rules;
     }
 }

@@ -8,6 +8,7 @@ import io.rotamq.server.security.external.LoginRules.Malformed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -29,6 +30,9 @@ record LoginRule(
 
     private static final int EVERY_QOS = 0b111;
     private static final String LITERAL = "eq ";
+    private static final Pattern LEVEL = Pattern.compile("[^/+#]+");
+    private static final Pattern ACTION = Pattern.compile("pub(lish)?|sub(scribe)?|all");
+    private static final Pattern QOS = Pattern.compile("[012]");
 
     /**
      * The topics of a rule.
@@ -52,10 +56,8 @@ record LoginRule(
             String filled = Placeholders.fill(template, name -> values.getOrDefault(name, ""));
             boolean usable =
                     Placeholders.namesIn(template).stream()
-                                    .allMatch(
-                                            name ->
-                                                    values.getOrDefault(name, "")
-                                                            .matches("[^/+#]+"))
+                                    .map(name -> values.getOrDefault(name, ""))
+                                    .allMatch(LEVEL.asMatchPredicate())
                             && !(template.startsWith("${") && filled.startsWith("$"));
             return new Topics(usable ? TopicFilter.parse(filled) : null, false);
         }
@@ -112,7 +114,7 @@ record LoginRule(
                     default -> throw new Malformed("its permission is not allow or deny");
                 };
         String action = rule.path("action").stringValue("");
-        if (!action.matches("pub(lish)?|sub(scribe)?|all")) {
+        if (!ACTION.matcher(action).matches()) {
             throw new Malformed("its action is not publish, subscribe or all");
         }
         Boolean retain =
@@ -139,7 +141,7 @@ record LoginRule(
                         : List.of(qos.asString("").split(",", -1));
         int mask = 0;
         for (String level : levels) {
-            if (!level.strip().matches("[012]")) {
+            if (!QOS.matcher(level.strip()).matches()) {
                 throw new Malformed("its qos is not a list of 0, 1 and 2");
             }
             mask |= 1 << Integer.parseInt(level.strip());
@@ -168,7 +170,7 @@ record LoginRule(
         if (filter == null) {
             return !allows();
         }
-        if (topics.literal()) {
+        if (topics.literal() && filter.hasWildcard()) {
             return filter.toString().equals(asked.toString());
         }
         TopicPattern own = TopicPattern.of(filter.toString());

@@ -1,5 +1,6 @@
 package io.rotamq.server.security.external;
 
+import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -26,12 +27,13 @@ public final class LoginRules {
     private static final String ATTRIBUTES = "client_attrs";
     private static final String COMMON_NAME = "cert_common_name";
     private static final String SUPERUSER = "is_superuser";
+    private static final String SUBJECT = "cert_subject";
     private static final Decision UNLISTED = new Decision.Denied("no rule of the login allows it");
 
-    private final Identity client;
     private final Map<String, String> attributes = new TreeMap<>();
     private final List<LoginRule> rules = new ArrayList<>();
     private final boolean restricts;
+    private final @Nullable String subject;
 
     /** The decision if no rule applies; null to leave it to others. */
     private final @Nullable Decision otherwise;
@@ -46,7 +48,7 @@ public final class LoginRules {
     }
 
     private LoginRules(Identity client, JsonNode stored) throws Malformed {
-        this.client = client;
+        subject = stored.path(SUBJECT).stringValue(null);
         stored.path(ATTRIBUTES)
                 .forEachEntry(
                         (name, value) ->
@@ -66,8 +68,8 @@ public final class LoginRules {
         rules.addAll(LoginRule.listOf(acl, values));
     }
 
-    private LoginRules(Identity client) {
-        this.client = client;
+    private LoginRules() {
+        this.subject = null;
         this.restricts = true;
         this.otherwise = new Decision.Denied("the stored rules of the login cannot be read");
     }
@@ -103,12 +105,28 @@ public final class LoginRules {
         try {
             return new LoginRules(client, JsonMapper.shared().readTree(stored));
         } catch (Malformed | JacksonException e) {
-            return new LoginRules(client);
+            return new LoginRules();
         }
     }
 
-    Identity client() {
-        return client;
+    /** Adds a certificate's name to a stored form, to recognise the client after a restart. */
+    public static String withCertificate(@Nullable String stored, PeerCertificate certificate) {
+        ObjectNode rules =
+                stored == null
+                        ? JsonMapper.shared().createObjectNode()
+                        : JsonMapper.shared().readValue(stored, ObjectNode.class);
+        String name =
+                certificate.subject() == null ? certificate.commonName() : certificate.subject();
+        return rules.put(SUBJECT, Objects.requireNonNullElse(name, "")).toString();
+    }
+
+    /** What tells clients of one user name apart: the attributes and the certificate. */
+    Map<String, String> traits() {
+        Map<String, String> traits = new HashMap<>(attributes);
+        if (subject != null) {
+            traits.put(SUBJECT, subject);
+        }
+        return traits;
     }
 
     /** By the name of their placeholder. */
