@@ -65,12 +65,11 @@
 #  max-subscriptions-per-session: 10000
 #  memory: 40%              # of the heap, for all queued messages
 
+# Long queues and backlogs move to disk. Setting a limit on their length, or an overflow policy, makes it binding.
 #session:
 #  max-expiry: 4294967295   # seconds (this value: no expiry), or 7d
 #  max-inflight: 100
-#  max-queued-messages: 1000
 #  max-queued-age: 0         # or 7d: older messages are dropped
-#  queue-overflow: drop_oldest
 #  memory: 20%              # of the heap; identifiers, subscriptions and wills of all sessions
 
 # Shared subscriptions. The first rule that matches a group overrides these defaults.
@@ -84,10 +83,6 @@
 #  offline-members: skip    # keep: queue an offline member's share for it
 #  max-members: 1000000
 #  backlog:
-#    max-messages: 100000
-#    max-bytes: 256MiB
-#    max-lane-messages: 10000 # per key of key_shared
-#    overflow: slow         # drop_oldest, reject_new
 #    high-water: 1000
 #    slow-limit: 30s
 #  rules:
