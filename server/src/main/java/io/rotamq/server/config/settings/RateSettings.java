@@ -39,7 +39,7 @@ public record RateSettings(RateLimit defaults, List<UserLimit> users, @Nullable 
                     "limits.rate.bytes",
                     new RateType(true),
                     "off",
-                    "The payload bytes that each client may publish.");
+                    "The bytes of payload, topic and properties that each client may publish.");
     private static final Setting<Optional<Rate>> CONNECTIONS =
             Setting.of(
                     "limits.rate.connections",
@@ -53,7 +53,7 @@ public record RateSettings(RateLimit defaults, List<UserLimit> users, @Nullable 
     private static final Setting<Optional<Rate>> USER_MESSAGES =
             Setting.withFallback(MESSAGES, "messages", "The messages of each such client.");
     private static final Setting<Optional<Rate>> USER_BYTES =
-            Setting.withFallback(BYTES, "bytes", "The payload bytes of each such client.");
+            Setting.withFallback(BYTES, "bytes", "The bytes that each such client may publish.");
     private static final Setting<List<RawValue.Entry>> USERS =
             Setting.of(
                     "limits.rate.users",
