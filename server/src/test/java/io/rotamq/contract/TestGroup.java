@@ -69,6 +69,8 @@ final class TestGroup implements AutoCloseable {
                 Map.of("share", name, "filter", name + "/#", "dead-letter-topic", "dead/" + name));
         if (type.isDurable()) {
             group.put("type", type.strategy());
+            // A stalled link must not make a filtered member's keys be skipped.
+            group.put("unmatched-keys", "hold");
             brokers.call(
                     0,
                     "POST",
