@@ -1,7 +1,5 @@
 package io.rotamq.server.cli;
 
-import static org.awaitility.Awaitility.await;
-
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.reload.HangupSignal;
 import java.time.Duration;
