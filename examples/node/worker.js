@@ -1,4 +1,4 @@
-// A worker for a durable group: node worker.js mqtt://HOST:PORT '$share/billing/orders/#'
+// A worker for a durable group: node worker.js mqtt://HOST:PORT '$share/shipping/parcels/#'
 import mqtt from "mqtt";
 
 const concurrency = 8;
@@ -34,6 +34,10 @@ client.on("message", async (topic, payload, { properties }) => {
 // A rejection here, such as the refusal of a group that is not durable, ends the process.
 client.on("connect", async ({ properties }) => {
   if (!properties?.userProperties?.["rotamq-settle"]) throw new Error("no explicit settlement at this broker");
-  await client.subscribeAsync(group, { qos: 1, properties: { userProperties: { settle: "explicit" } } });
+  await client
+    .subscribeAsync(group, { qos: 1, properties: { userProperties: { settle: "explicit" } } })
+    .catch((error) => {
+      throw new Error(error.packet?.properties?.reasonString ?? error.message);
+    });
 });
 client.on("error", (error) => console.error(error.message));

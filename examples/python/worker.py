@@ -1,4 +1,4 @@
-"""A worker for a durable group: python worker.py HOST PORT '$share/billing/orders/#'"""
+"""A worker for a durable group: python worker.py HOST PORT '$share/shipping/parcels/#'"""
 
 import logging
 import sys

@@ -145,6 +145,7 @@ paths:
     post:
       operationId: storeGroupDeadLetters
       summary: Keep the group's dead letters in a stream, and give it a dead-letter topic if it has none
+      description: A plain group whose rules do not set on-reject gets dead_letter.
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"

@@ -57,6 +57,13 @@ class BanTest {
     }
 
     @Test
+    void warnsThatAnAsteriskIsNoWildcard() {
+        assertThat(broker.run("clients ban client-id sensor-*").err())
+                .contains("names match exactly");
+        assertThat(broker.run("clients ban client-id sensor-1").err()).isEmpty();
+    }
+
+    @Test
     void aBanEndsAtItsTime() {
         assertThat(broker.run("clients ban client-id brief --for 1s").out())
                 .startsWith("Banned the client-id brief until 2");

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamSubscribe {
     private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
+    private static final int MAX_NAMED_GROUPS = 5;
 
     private final Streams streams;
     private final int shard;
@@ -74,11 +75,29 @@ public final class StreamSubscribe {
         return admission instanceof Admission.Ordinary && isExplicit()
                 ? new Admission.Refused(
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                        "settle=explicit needs a durable group; make this one durable with: rotamq"
-                                + " groups make-durable '"
-                                + group
-                                + "'")
+                        "settle=explicit needs a durable group; " + advice(group))
                 : admission;
+    }
+
+    /** Beside a durable group with the same filter, the share name is probably mistyped. */
+    private String advice(SubscriptionFilter group) {
+        List<String> durable =
+                streams.catalog().streams().stream()
+                        .flatMap(stream -> stream.subscriptions().stream())
+                        .map(SubscriptionDefinition::group)
+                        .filter(each -> each.filter().equals(group.filter()))
+                        .map(each -> "'" + each + "'")
+                        .sorted()
+                        .toList();
+        if (durable.isEmpty()) {
+            return "make this one durable with: rotamq groups make-durable '" + group + "'";
+        }
+        int named = Math.min(durable.size(), MAX_NAMED_GROUPS);
+        return "did you mean "
+                + String.join(" or ", durable.subList(0, named))
+                + (named < durable.size()
+                        ? " or one of " + (durable.size() - named) + " more?"
+                        : "?");
     }
 
     /** Whether the client asks to settle its jobs by publishing. */

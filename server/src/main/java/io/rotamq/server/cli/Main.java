@@ -5,6 +5,7 @@ import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
+import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -147,12 +149,31 @@ public final class Main implements Callable<Integer> {
     }
 
     private static String suggestion(ParameterException error) {
-        return error instanceof UnmatchedArgumentException unmatched
-                ? unmatched.getSuggestions().stream()
-                        .findFirst()
-                        .map(name -> "; did you mean " + name + "?")
-                        .orElse("")
-                : "";
+        if (!(error instanceof UnmatchedArgumentException unmatched)) {
+            return "";
+        }
+        return unmatched.isUnknownOption()
+                ? similarOption(unmatched.getUnmatched().getFirst(), error.getCommandLine())
+                : didYouMean(unmatched.getSuggestions().stream());
+    }
+
+    /** Picocli's own suggestion compares only the first two letters. */
+    private static String similarOption(String argument, CommandLine command) {
+        String typed = argument.split("=", 2)[0];
+        List<String> known =
+                command.getCommandSpec().options().stream()
+                        .filter(option -> !option.hidden())
+                        .flatMap(option -> Stream.of(option.names()))
+                        .filter(name -> name.startsWith("--"))
+                        .toList();
+        String similar = Suggestions.suggestion(typed, known);
+        return similar.isEmpty()
+                ? didYouMean(known.stream().filter(name -> name.startsWith(typed)))
+                : similar;
+    }
+
+    private static String didYouMean(Stream<String> names) {
+        return names.findFirst().map(name -> "; did you mean " + name + "?").orElse("");
     }
 
     @Command(name = "version", description = "Shows the version.")

@@ -1,8 +1,8 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.resource.Refusals;
@@ -204,15 +204,12 @@ record GroupChanges(GroupDirectory groups) {
         List<String> warnings = List.of();
         try {
             if (!patch.isEmpty()) {
-                DeliveryPolicy policy =
-                        groups.streams()
-                                .updateSubscription(stream, name.subscription(), patch)
-                                .definition()
-                                .policy();
+                SubscriptionStatus status =
+                        groups.streams().updateSubscription(stream, name.subscription(), patch);
                 warnings =
                         Collections.disjoint(patch.keySet(), FAILURE_OPTIONS)
                                 ? List.of()
-                                : DeadLetterProblems.warnings(policy);
+                                : DeadLetterProblems.warnings(status);
             }
             if (paused != null) {
                 groups.streams().pause(stream, name.subscription(), paused);

@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.resource.Refusals;
@@ -120,11 +121,19 @@ final class GroupProblems {
             DeadLetterProblems.unused(group.retry(), group.onReject()).ifPresent(found::add);
         }
         unread(group.name(), group.retry().deadLetterTopic(), groups).ifPresent(found::add);
-        if (rejected > 0) {
+        if (rejected > 0 && mayRejectByPuback()) {
             DeadLetterProblems.discardsRejections(group.retry(), group.onReject())
                     .ifPresent(found::add);
         }
         return this;
+    }
+
+    /** An explicit {@code dead} counts as a rejection too, but does not follow on-reject. */
+    private boolean mayRejectByPuback() {
+        SubscriptionStatus status = group.status();
+        return status == null
+                || (!DeadLetterProblems.settlesOnlyExplicitly(status)
+                        && status.count(SubscriptionCounter.DISCARDED) > 0);
     }
 
     private boolean settlesExplicitly() {

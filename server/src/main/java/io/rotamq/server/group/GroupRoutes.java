@@ -20,6 +20,7 @@ import io.rotamq.server.stream.DeadLetterRequests;
 import io.rotamq.server.stream.StreamViews;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -186,7 +187,11 @@ public final class GroupRoutes implements ApiModule {
         return StreamViews.of(groups.streams().makeDurable(name.subscription(), options));
     }
 
-    /** A durable group's topic gets its stream when it is set. */
+    /**
+     * A durable group's topic gets its stream when it is set. A plain group's members can give a
+     * job up only by a negative PUBACK, so that leads to the topic too, unless the operator chose
+     * otherwise.
+     */
     private ObjectNode storeDeadLetters(GroupName name, ApiRequest request)
             throws ApiException, StreamException, IOException {
         request.fields();
@@ -207,12 +212,19 @@ public final class GroupRoutes implements ApiModule {
                             + name
                             + "; set another dead-letter-topic first");
         }
+        Map<String, String> options = new LinkedHashMap<>();
+        if (retry.deadLetterTopic() == null) {
+            options.put("dead-letter-topic", topic.toString());
+        }
         if (durable == null) {
             groups.streams().deadLetters().keep(name.share(), topic);
+            if (!groups.sharing().rules().setsOnReject(name.share(), name.filter())) {
+                // In the same rule, so that on-reject cannot outlast its topic.
+                options.put("dead-letter-topic", topic.toString());
+                options.put("on-reject", "dead_letter");
+            }
         }
-        return retry.deadLetterTopic() == null
-                ? set(name, request, Map.of("dead-letter-topic", topic.toString()))
-                : show(name, request);
+        return options.isEmpty() ? show(name, request) : set(name, request, options);
     }
 
     /** A durable group has a backlog only from the time when it was plain. */

@@ -50,7 +50,9 @@ public final class Reloader {
             Logging.setLevel(loaded.configuration().log().level());
             loaded.warnings().forEach(LOG::warn);
             loaded.configuration().security().notice().ifPresent(LOG::warn);
-            LOG.info("Reloaded users, ACL, sharing rules, certificates and log level");
+            LOG.info(
+                    "Reloaded users, ACL, admin tokens, sharing rules, rate limits, certificates"
+                            + " and log level");
         } catch (ConfigurationException | IOException e) {
             LOG.error("Reload failed, nothing was changed: {}", FileErrors.describe(e));
         }

@@ -138,7 +138,7 @@ public final class StreamRoutes implements ApiModule {
 
     private Map<String, Object> saved(String stream, SubscriptionStatus subscription) {
         Map<String, Object> view = view(stream, subscription);
-        List<String> warnings = DeadLetterProblems.warnings(subscription.definition().policy());
+        List<String> warnings = DeadLetterProblems.warnings(subscription);
         if (!warnings.isEmpty()) {
             view.put("warnings", warnings);
         }

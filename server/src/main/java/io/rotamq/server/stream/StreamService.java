@@ -16,6 +16,7 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
 import java.util.LinkedHashMap;
@@ -100,7 +101,8 @@ public final class StreamService {
     }
 
     public StreamStatus status(String name) throws StreamException {
-        return Result.of(then -> streams.status(name, then));
+        String known = definition(name).name();
+        return Result.of(then -> streams.status(known, then));
     }
 
     public SubscriptionStatus status(String name, SubscriptionFilter group) throws StreamException {
@@ -111,7 +113,7 @@ public final class StreamService {
     }
 
     public StreamDefinition definition(String name) throws StreamException {
-        return streams.catalog().get(name);
+        return named(streams.catalog(), name);
     }
 
     public StreamStatus create(Map<?, ?> request) throws StreamException {
@@ -120,7 +122,10 @@ public final class StreamService {
                 current -> {
                     if (current.find(stream.name()).isPresent()) {
                         throw StreamException.conflict(
-                                "stream " + stream.name() + " exists already");
+                                "stream "
+                                        + stream.name()
+                                        + " exists already; change it with rotamq streams update "
+                                        + stream.name());
                     }
                     return current.with(stream);
                 });
@@ -136,7 +141,7 @@ public final class StreamService {
         change(
                 current -> {
                     StreamDefinition next =
-                            StreamOptions.stream(StreamOptions.describe(current.get(name)), own);
+                            StreamOptions.stream(StreamOptions.describe(named(current, name)), own);
                     if (!next.name().equals(name)) {
                         throw StreamException.invalid("name: a stream cannot be renamed");
                     }
@@ -187,11 +192,15 @@ public final class StreamService {
                         request);
         change(
                 current -> {
-                    if (current.get(name).subscription(added.group()).isPresent()) {
+                    if (named(current, name).subscription(added.group()).isPresent()) {
                         throw StreamException.conflict(
-                                "subscription " + added.group() + " exists already");
+                                "subscription "
+                                        + added.group()
+                                        + " exists already; change it with rotamq groups set '"
+                                        + added.group()
+                                        + "'");
                     }
-                    return current.with(current.get(name).with(added));
+                    return current.with(named(current, name).with(added));
                 });
         return status(name, added.group());
     }
@@ -201,7 +210,7 @@ public final class StreamService {
         refuseIfInFile(name, group);
         change(
                 current -> {
-                    StreamDefinition stream = current.get(name);
+                    StreamDefinition stream = named(current, name);
                     SubscriptionDefinition old = subscription(current, name, group);
                     SubscriptionDefinition next = SubscriptionPatch.apply(old, stream, request);
                     if (next.type() != old.type()) {
@@ -214,7 +223,7 @@ public final class StreamService {
 
     public void unsubscribe(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(name, group);
-        change(current -> current.with(current.get(name).without(group)));
+        change(current -> current.with(named(current, name).without(group)));
     }
 
     public SubscriptionStatus pause(String name, SubscriptionFilter group, boolean paused)
@@ -222,7 +231,7 @@ public final class StreamService {
         change(
                 current ->
                         current.with(
-                                current.get(name)
+                                named(current, name)
                                         .with(
                                                 subscription(current, name, group)
                                                         .withPaused(paused))));
@@ -232,18 +241,21 @@ public final class StreamService {
     public SubscriptionStatus seek(
             String name, SubscriptionFilter group, @Nullable Integer partition, Position to)
             throws StreamException {
-        Result.<List<Long>>of(then -> streams.seek(name, group, partition, to, then));
+        String known = definition(name).name();
+        Result.<List<Long>>of(then -> streams.seek(known, group, partition, to, then));
         return status(name, group);
     }
 
     public List<StreamRecord> read(String name, int partition, Position from, int max)
             throws StreamException {
-        return Result.of(then -> streams.read(name, partition, from, max, then));
+        String known = definition(name).name();
+        return Result.of(then -> streams.read(known, partition, from, max, then));
     }
 
     public Redrive.Result redrive(String name, SubscriptionFilter group, int limit)
             throws StreamException {
-        return Result.of(then -> streams.redrive(name, group, limit, then));
+        String known = definition(name).name();
+        return Result.of(then -> streams.redrive(known, group, limit, then));
     }
 
     /** Such a member would work without order now, and be refused when it next subscribes. */
@@ -268,7 +280,7 @@ public final class StreamService {
 
     private static SubscriptionDefinition subscription(
             Catalog catalog, String name, SubscriptionFilter group) throws StreamException {
-        return catalog.get(name).subscription(group).orElseThrow(() -> gone(group));
+        return named(catalog, name).subscription(group).orElseThrow(() -> gone(group));
     }
 
     private static StreamException gone(SubscriptionFilter group) {
@@ -285,6 +297,15 @@ public final class StreamService {
                     what
                             + " is declared in the configuration file: change or remove it there,"
                             + " and restart the broker");
+        }
+    }
+
+    private static StreamDefinition named(Catalog catalog, String name) throws StreamException {
+        try {
+            return catalog.get(name);
+        } catch (StreamException e) {
+            List<String> names = catalog.streams().stream().map(StreamDefinition::name).toList();
+            throw StreamException.notFound(e.getMessage() + Suggestions.suggestion(name, names));
         }
     }
 }

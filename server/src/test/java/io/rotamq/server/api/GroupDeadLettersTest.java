@@ -76,12 +76,12 @@ class GroupDeadLettersTest {
     }
 
     @Test
-    void aPlainGroupStaysListedWhileItsDeadLettersWait() {
+    void aPlainGroupStoresItsRejectedJobsAndStaysListedWhileTheyWait() {
         TestGroup group = new TestGroup(api, "plain", "random");
         RawClient worker = api.client(group.name);
         worker.subscribe(group.subscription, 1);
-        group.output("groups dead-letters NAME --store");
-        group.output("groups set NAME --on-reject dead_letter");
+        assertThat(group.output("groups dead-letters NAME --store"))
+                .contains("on-reject is dead_letter");
         group.publish(1, 1);
         reject(worker);
         group.await("/dead-letters/waiting", 1);
@@ -101,14 +101,18 @@ class GroupDeadLettersTest {
         RawClient worker = group.worker("a");
 
         assertThat(group.cli("groups set NAME --dead-letter-topic dead/NAME").err())
-                .contains("No failed job reaches", "Set max-attempts");
+                .contains(
+                        "No failed job reaches",
+                        "Set max-attempts",
+                        "and on-reject to dead_letter");
         assertThat(group.problems()).contains("dead_letters_unreachable");
-        assertThat(group.cli("groups set NAME --max-attempts 3").err())
-                .contains("rejects are discarded", "Set on-reject")
+        assertThat(group.cli("groups set NAME --max-attempts 3 --on-reject discard").err())
+                .contains("negative PUBACK are discarded", "Set on-reject")
                 .doesNotContain("No failed job");
         assertThat(group.output("groups show NAME").contains("nothing stores or subscribes"))
                 .isEqualTo(kind.equals("plain"));
-        group.output("groups dead-letters NAME --store");
+        assertThat(group.output("groups dead-letters NAME --store"))
+                .contains("on-reject is discard", "is not kept");
         assertThat(group.problems()).isEmpty();
 
         group.publish(1, 1);

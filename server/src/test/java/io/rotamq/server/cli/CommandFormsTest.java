@@ -45,6 +45,9 @@ class CommandFormsTest {
     @CsvSource({
         "help nothing, Unknown command: 'nothing'",
         "group, did you mean groups?",
+        "groups set billing --max-atempts 3, did you mean --max-attempts?",
+        "groups set billing --max-atempts=3, did you mean --max-attempts?",
+        "groups set billing --dead-letter x, did you mean --dead-letter-topic?",
         "config check a --config b, Give one configuration file"
     })
     void wrongUsageNamesTheCause(String arguments, String message) {

@@ -47,7 +47,7 @@ final class ReferencePage {
             are aliases of `sharing.enabled`, `sharing.default-strategy` and `sharing.initial-pick`.
 
             An unknown variable that begins with `ROTAMQ_` is an error. Exempt are the launcher's `ROTAMQ_HOME`, `ROTAMQ_JAVA_HOME` and
-            `ROTAMQ_JAVA_OPTS`, the commands' `ROTAMQ_TOKEN`, and the variables that Kubernetes sets for any Service.
+            `ROTAMQ_JAVA_OPTS`, the commands' `ROTAMQ_ADMIN` and `ROTAMQ_TOKEN`, and the variables that Kubernetes sets for any Service.
 
             ## Reloading
 
@@ -55,6 +55,7 @@ final class ReferencePage {
 
             - `security.*`, except `security.filter-deliveries`
             - `sharing.*`, except `sharing.enabled`; rules set with `rotamq groups set` stay in force
+            - `limits.rate.*`, except `limits.rate.connections`
             - `admin.tokens-file`
             - `log.level`
 

@@ -31,6 +31,9 @@ final class Dispatcher {
     private static final long MAX_BACK_OFF_SECONDS = 60;
     private static final int MAX_REFUSALS = 3;
 
+    /** A signal to the process group can end a command before the runner has noticed its own. */
+    private static final long SIGNAL_GRACE_MILLIS = 1_000;
+
     private final EventLoop loop;
     private final JobHandler handler;
     private final WorkSettings.Jobs settings;
@@ -65,7 +68,7 @@ final class Dispatcher {
                             .unstarted(
                                     () -> {
                                         Outcome outcome = outcomeOf(job);
-                                        loop.execute(() -> finished(delivery, this, outcome));
+                                        loop.execute(() -> returned(delivery, this, outcome));
                                     });
         }
     }
@@ -177,15 +180,32 @@ final class Dispatcher {
         }
     }
 
-    private void finished(Delivery delivery, Run run, Outcome outcome) {
-        running.remove(delivery);
+    private void returned(Delivery delivery, Run run, Outcome outcome) {
         if (run.deadline != null) {
             run.deadline.cancel(false);
         }
+        if (isSignalled(run, outcome) && !status.draining) {
+            loop.schedule(
+                    () -> finished(delivery, run, outcome), SIGNAL_GRACE_MILLIS, MILLISECONDS);
+        } else {
+            finished(delivery, run, outcome);
+        }
+    }
+
+    private static boolean isSignalled(Run run, Outcome outcome) {
+        return !run.timedOut && outcome instanceof Outcome.Retry retry && retry.signalled();
+    }
+
+    private void finished(Delivery delivery, Run run, Outcome outcome) {
+        running.remove(delivery);
         if (delivery.abandoned) {
             release(delivery);
         } else if (outcome instanceof Outcome.Unavailable(String cause)) {
             unavailable(delivery, cause);
+        } else if (status.draining && isSignalled(run, outcome)) {
+            // It waits again: a durable group takes it back, and otherwise the drain finishes it.
+            status.log("interrupted " + delivery + "; the attempt does not count");
+            retryLater(delivery, Duration.ZERO);
         } else {
             status.runs.incrementAndGet();
             status.runNanos.addAndGet(System.nanoTime() - run.started);
@@ -209,7 +229,7 @@ final class Dispatcher {
     }
 
     private void end(Delivery delivery, Outcome outcome) {
-        if (outcome instanceof Outcome.Retry(String cause, Duration delay)) {
+        if (outcome instanceof Outcome.Retry(String cause, Duration delay, _)) {
             if (delivery.settleTopic == null && ++delivery.failures == settings.maxAttempts()) {
                 end(delivery, new Outcome.Dead(cause + ", in attempt " + delivery.failures));
                 return;

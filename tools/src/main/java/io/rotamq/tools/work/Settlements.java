@@ -86,7 +86,7 @@ final class Settlements {
                     switch (outcome) {
                         case Outcome.Done _ -> "done";
                         case Outcome.Dead(String cause) -> "dead " + cause;
-                        case Outcome.Retry(_, Duration delay) ->
+                        case Outcome.Retry(_, Duration delay, _) ->
                                 delay == null ? "retry" : "retry " + delay.toMillis() + "ms";
                         case Outcome.Unavailable _ ->
                                 throw new IllegalArgumentException("not an end");

@@ -83,7 +83,7 @@ public final class WorkCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         Consumer<String> log = line -> Terminal.println(err, "rotamq: " + line);
         WorkStatus status = new WorkStatus(log);
-        try (JobHandler handler = handlerOptions.handler(command)) {
+        try (JobHandler handler = handler()) {
             WorkSettings settings = options.settings(filter);
             Duration interval = OptionValues.time("--status-interval", statusInterval);
             try (var _ = metrics == null ? null : new MetricsServer(metrics, status);
@@ -95,5 +95,22 @@ public final class WorkCommand implements Callable<Integer> {
             log.accept(String.valueOf(e.getMessage()));
             return USAGE;
         }
+    }
+
+    private JobHandler handler() {
+        OptionValues.require(
+                !isFilterMissing(),
+                "the filter is missing; give it before --, as in: rotamq work '$share/NAME/TOPICS'"
+                        + " -- COMMAND");
+        return handlerOptions.handler(command);
+    }
+
+    /** Without a filter before {@code --}, picocli takes the program for it. */
+    private boolean isFilterMissing() {
+        List<String> arguments = spec.commandLine().getParseResult().originalArgs();
+        int delimiter = arguments.indexOf("--");
+        return delimiter >= 0
+                && arguments.size() - delimiter - 1 > command.size()
+                && !filter.startsWith("$share/");
     }
 }

@@ -308,6 +308,11 @@ final class ClientsCommand {
             ban.put("duration", duration);
             ban.put("reason", reason);
             print(broker.post("/api/v1/bans", ban));
+            if (ban.getOrDefault("value", "").contains("*")) {
+                context.warn(
+                        "names match exactly: * is no wildcard, so this bans only a name that"
+                                + " contains the * itself; lift it with rotamq clients unban");
+            }
         }
 
         @Override

@@ -42,7 +42,9 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
 
     @Option(
             names = "--store",
-            description = "Keep the group's dead letters in a stream from now on.")
+            description =
+                    "Keep the group's dead letters in a stream from now on. A plain group that does"
+                            + " not set on-reject gets dead_letter.")
     private boolean store;
 
     @Option(
@@ -120,9 +122,20 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
                             .formatted(
                                     letters.path("topic").asString(""),
                                     letters.path("stream").asString("")));
+            printLine("on-reject is " + onReject(answer.at("/settings/on-reject").asString("")));
         } else {
             list(answer);
         }
+    }
+
+    private static String onReject(String action) {
+        return action
+                + ": a job that gets a negative PUBACK "
+                + switch (action) {
+                    case "dead_letter" -> "becomes a dead letter.";
+                    case "redeliver" -> "is retried, up to max-attempts.";
+                    default -> "is not kept.";
+                };
     }
 
     private void list(JsonNode page) {

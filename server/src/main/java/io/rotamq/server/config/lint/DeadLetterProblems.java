@@ -3,6 +3,8 @@ package io.rotamq.server.config.lint;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,13 +21,18 @@ public final class DeadLetterProblems {
                 || onReject == OnReject.DEAD_LETTER) {
             return Optional.empty();
         }
+        boolean discards = onReject == OnReject.DISCARD;
         return Optional.of(
                 new Problem(
                         UNREACHABLE,
                         "No failed job reaches the dead-letter topic "
                                 + retry.deadLetterTopic()
-                                + ", because attempts are unlimited",
-                        "Set max-attempts, or set on-reject to dead_letter"));
+                                + ", because attempts are unlimited"
+                                + (discards ? " and a negative PUBACK discards its job" : ""),
+                        discards
+                                ? "Set max-attempts for jobs that keep failing, and on-reject to"
+                                        + " dead_letter for those with a negative PUBACK"
+                                : "Set max-attempts, or set on-reject to dead_letter"));
     }
 
     public static Optional<Problem> discardsRejections(RetryPolicy retry, OnReject onReject) {
@@ -35,8 +42,8 @@ public final class DeadLetterProblems {
         return Optional.of(
                 new Problem(
                         "rejections_discarded",
-                        "Jobs that a worker rejects are discarded, and do not reach the dead-letter"
-                                + " topic "
+                        "Jobs that get a negative PUBACK are discarded, and do not reach the"
+                                + " dead-letter topic "
                                 + retry.deadLetterTopic(),
                         "Set on-reject to dead_letter or redeliver"));
     }
@@ -51,10 +58,19 @@ public final class DeadLetterProblems {
     }
 
     /** The same for a durable group, whose members may give jobs up themselves. */
-    public static List<String> warnings(DeliveryPolicy policy) {
-        return policy.settle() == DeliveryPolicy.Settle.EXPLICIT
+    public static List<String> warnings(SubscriptionStatus status) {
+        DeliveryPolicy policy = status.definition().policy();
+        return settlesOnlyExplicitly(status)
                 ? List.of()
                 : warnings(policy.retry(), onReject(policy));
+    }
+
+    /** Whether the group requires explicit settlement, or has members and all of them use it. */
+    public static boolean settlesOnlyExplicitly(SubscriptionStatus status) {
+        List<JobStatus.ConsumerJobs> members = status.jobs().consumers();
+        return status.definition().policy().settle() == DeliveryPolicy.Settle.EXPLICIT
+                || (!members.isEmpty()
+                        && members.stream().allMatch(JobStatus.ConsumerJobs::explicit));
     }
 
     /** A durable group's action, as a plain group names it. */

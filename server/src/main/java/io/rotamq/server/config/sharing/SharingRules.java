@@ -111,6 +111,11 @@ public final class SharingRules {
                 .toList();
     }
 
+    /** Whether a rule or the default states the group's {@code on-reject}. */
+    public boolean setsOnReject(String shareName, String topicFilter) {
+        return values(layers(shareName, topicFilter)).isSet(RetryOptions.ON_REJECT);
+    }
+
     /** Whether clients may join a group that no rule matches. */
     public boolean enabledByDefault() {
         return defaults.enabled();

@@ -20,6 +20,9 @@ public final class CommandHandler implements JobHandler {
     /** EX_DATAERR of sysexits.h. */
     private static final int DEAD = 65;
 
+    private static final int ENDED_BY_SIGINT = 130;
+    private static final int ENDED_BY_SIGTERM = 143;
+
     /** Linux refuses to start a process with a variable of 128 KiB. */
     private static final int MAX_VARIABLE_BYTES = 120 * 1024;
 
@@ -72,6 +75,8 @@ public final class CommandHandler implements JobHandler {
             return switch (status) {
                 case 0 -> new Outcome.Done();
                 case DEAD -> new Outcome.Dead("exit status " + status);
+                case ENDED_BY_SIGINT, ENDED_BY_SIGTERM ->
+                        new Outcome.Retry("exit status " + status, null, true);
                 default -> new Outcome.Retry("exit status " + status, null);
             };
         } catch (InterruptedException e) {

@@ -12,8 +12,14 @@ public sealed interface Outcome {
      * The job failed and may succeed later.
      *
      * @param delay how long to wait, or null for the usual back-off
+     * @param signalled whether SIGTERM or SIGINT ended it, which may have been meant for the runner
      */
-    record Retry(String cause, @Nullable Duration delay) implements Outcome {}
+    record Retry(String cause, @Nullable Duration delay, boolean signalled) implements Outcome {
+        /** A failure of the job's own. */
+        public Retry(String cause, @Nullable Duration delay) {
+            this(cause, delay, false);
+        }
+    }
 
     /** The job can never succeed. */
     record Dead(String cause) implements Outcome {}
