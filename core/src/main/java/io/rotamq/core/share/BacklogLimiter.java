@@ -71,9 +71,17 @@ final class BacklogLimiter {
         return group.backlog.size() + (pages == null ? 0 : pages.size())
                         > group.quota.maximumMessages(limits)
                 || group.pendingBytes() > group.quota.maximumBytes(limits)
-                // QoS 0 may stay in memory, where the default limits still hold.
-                || group.backlog.size() > limits.maximumMessages()
-                || group.pendingBytes() - group.quota.pagedBytes() > limits.maximumBytes();
+                || exceedsInMemory(group, limits);
+    }
+
+    /**
+     * QoS 0 may stay in memory, where the default limits still hold. A group that orders by key
+     * pages it too, and what it has read back from disk must not be dropped.
+     */
+    private static boolean exceedsInMemory(Group group, BacklogLimits limits) {
+        return !group.ordersByKey()
+                && (group.backlog.size() > limits.maximumMessages()
+                        || group.pendingBytes() - group.quota.pagedBytes() > limits.maximumBytes());
     }
 
     private void dropOldest(Group group, BacklogQueue queue, DropReason reason) {
