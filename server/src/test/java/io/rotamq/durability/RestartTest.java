@@ -69,9 +69,12 @@ class RestartTest {
         member(lasting("b"));
 
         try (Admin admin = broker.admin()) {
-            assertThat(admin.group("g", "jobs")).contains("7").doesNotContain("sticky");
+            // The newer rule leaves the option that it does not name.
+            assertThat(admin.group("g", "jobs")).contains("\"max-messages\":7,", "sticky");
             admin.reset("*", "jobs");
-            assertThat(admin.group("g", "jobs")).contains("sticky");
+            assertThat(admin.group("g", "jobs"))
+                    .contains("sticky")
+                    .doesNotContain("\"max-messages\":7,");
         }
         restart(administered);
         try (Admin admin = broker.admin()) {
