@@ -59,13 +59,7 @@ final class GroupNotifier {
      * Tells the groups with a backlog, on this node and others, that the member has credit again.
      */
     void creditAvailable() {
-        forEach(
-                member -> {
-                    routes.sources().creditAvailable(member.group().toString());
-                    if (member.group().pending() > 0) {
-                        port.requestDispatch(member);
-                    }
-                });
+        forEach(this::creditAvailable);
         sendDueCreditUpdate();
     }
 
@@ -90,14 +84,33 @@ final class GroupNotifier {
         for (Subscription subscription : subscriptions) {
             Member member = subscription.member();
             if (member != null) {
-                int maximum = maximumInflight(member);
-                changed |= member.limit().set(maximum < window ? maximum : 0);
+                changed |= limit(member, window);
             }
         }
         return changed;
     }
 
-    private int maximumInflight(Member member) {
+    /** The same for one member, which a session with many groups must not visit all for. */
+    void limitMember(Member member, int window) {
+        if (limit(member, window)) {
+            routes.memberChanged(member);
+            creditAvailable(member);
+        }
+    }
+
+    private boolean limit(Member member, int window) {
+        int maximum = maximumInflight(member);
+        return member.limit().set(maximum < window ? maximum : 0);
+    }
+
+    private void creditAvailable(Member member) {
+        routes.sources().creditAvailable(member.group().toString());
+        if (member.group().pending() > 0) {
+            port.requestDispatch(member);
+        }
+    }
+
+    int maximumInflight(Member member) {
         int own = member.group().settings().delivery().maximumInflight();
         return own > 0 ? own : port.settings().sessions().maximumInflight();
     }

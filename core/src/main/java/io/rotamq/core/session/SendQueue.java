@@ -272,15 +272,15 @@ final class SendQueue {
         removed.forEach(this::release);
         SessionPages now = pages;
         if (now == null) {
-            remove(queue, removed);
+            deleteFrom(queue, removed);
             return;
         }
-        remove(queue, removed.stream().filter(each -> !now.isBehind(each)).toList());
-        remove(now.paged.tail(), removed.stream().filter(now::isBehind).toList());
+        deleteFrom(queue, removed.stream().filter(each -> !now.isBehind(each)).toList());
+        deleteFrom(now.paged.tail(), removed.stream().filter(now::isBehind).toList());
         now.paged.schedule();
     }
 
-    private static void remove(Deque<QueuedDelivery> from, List<QueuedDelivery> removed) {
+    private static void deleteFrom(Deque<QueuedDelivery> from, List<QueuedDelivery> removed) {
         Deque<QueuedDelivery> left = new ArrayDeque<>(removed);
         while (!left.isEmpty() && isSame(from.peekFirst(), left.getFirst())) {
             from.removeFirst();

@@ -319,12 +319,26 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         }
     }
 
+    /** Applies the {@code max-inflight} of one member's group. */
+    void applyInflightLimit(Member member) {
+        ConnectionDetails details = connectionDetails;
+        if (details == null) {
+            return;
+        }
+        if (Math.min(groups.maximumInflight(member), details.receiveMaximum()) > details.window()) {
+            widenWindow(0);
+        } else {
+            groups.limitMember(member, details.window());
+            groups.sendDueCreditUpdate();
+        }
+    }
+
     /**
      * Applies a new {@code max-inflight}, and returns an offline member's messages if the group no
      * longer queues them.
      */
     public void policyChanged(Member member) {
-        widenWindow(0);
+        applyInflightLimit(member);
         if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
             outbox.unfinished.returnOffline(member);
         }

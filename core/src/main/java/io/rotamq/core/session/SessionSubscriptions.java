@@ -131,7 +131,7 @@ final class SessionSubscriptions {
         }
         index(new Subscription(session, filter, grant, member, record.since()), before);
         if (member != null) {
-            session.widenWindow(0);
+            session.applyInflightLimit(member);
         }
     }
 
