@@ -1,10 +1,12 @@
 package io.rotamq.bench.table.stream;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Comparison;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A standalone broker's streams beside a persistent share group, NATS JetStream and Kafka. */
@@ -12,15 +14,21 @@ public final class StreamsTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {
         Comparison table = StreamSetup.table(harness);
-        Node node = harness.build().withHeap("1g").node();
-        for (String type : List.of("shared", "key_shared")) {
-            table.add(
-                    "Stream, `" + type + "`",
-                    List.of(node),
-                    StreamSetup.declare(node, type, StreamSetup.PARTITIONS, type));
+        List<Node> nodes = new ArrayList<>();
+        for (Build build : harness.builds()) {
+            nodes.add(build.withHeap("1g").node());
         }
-        table.add("Persistent share group", List.of(node), "share --persistent --topics 100000");
-        node.wipe();
+        for (String type : List.of("shared", "key_shared")) {
+            String load = "";
+            for (Node node : nodes) {
+                load = StreamSetup.declare(node, type, StreamSetup.PARTITIONS, type);
+            }
+            table.add("Stream, `" + type + "`", nodes, load);
+        }
+        table.add("Persistent share group", nodes, "share --persistent --topics 100000");
+        for (Node node : nodes) {
+            node.wipe();
+        }
         if (harness.wantsRivals() && harness.wants("Periodic fsync")) {
             StreamSetup.addRival(
                     harness,
