@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /**
  * What a target's processes have used, from /proc and the GC log.
  *
- * @param cpuSeconds without the JIT compiler's threads, which go idle in a long-running broker
+ * @param cpuSeconds of all threads, including the JIT compiler's and the garbage collector's
+ * @param jitSeconds the part of {@code cpuSeconds} that the JIT compiler took
  * @param allocatedBytes NaN unless the target is one RotaMQ node
  */
 public record Usage(
@@ -46,8 +47,7 @@ public record Usage(
             }
             written += ProcessUsage.procField(pid, "io", "write_bytes");
         }
-        return new Usage(
-                ProcessUsage.of(target.pids()).cpuSeconds() - jit, jit, allocated, written);
+        return new Usage(ProcessUsage.of(target.pids()).cpuSeconds(), jit, allocated, written);
     }
 
     private static double compilerSeconds(Path thread) {

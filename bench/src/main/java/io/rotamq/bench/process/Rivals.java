@@ -24,7 +24,7 @@ import java.util.Map;
  * Starts other brokers on loopback. Those written in Java are fetched through bench/rivals/pom.xml.
  */
 public final class Rivals {
-    /** A compiler thread that exits would hide its CPU time among the broker's. */
+    /** The time of a compiler thread that exits would be missing from the compiler's share. */
     public static final String FIXED_COMPILER_THREADS = "-XX:-UseDynamicNumberOfCompilerThreads";
 
     private final Workspace workspace;

@@ -15,7 +15,12 @@ final class SpeedTable implements Table {
         List<Target> brokers = harness.nodePerBuild();
         Comparison table =
                 new Comparison(
-                        harness, Column.RATE, Column.CPU, Column.ALLOCATED, Column.CLIENT_CPU);
+                        harness,
+                        Column.RATE,
+                        Column.CPU,
+                        Column.JIT,
+                        Column.ALLOCATED,
+                        Column.CLIENT_CPU);
         table.add("128 B", brokers, "share");
         table.add("16 KiB", brokers, "share --size 16KiB");
     }

@@ -30,7 +30,7 @@ class MeasureTest {
                 .isZero();
 
         assertThat(output.toString())
-                .containsPattern("\\| 16 KiB \\| RotaMQ( \\| [\\d,.]+){4} \\|")
+                .containsPattern("\\| 16 KiB \\| RotaMQ( \\| [\\d,.]+){5} \\|")
                 .doesNotContain("128 B");
         assertThat(data).isEmptyDirectory();
     }

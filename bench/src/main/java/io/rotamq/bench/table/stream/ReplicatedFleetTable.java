@@ -117,11 +117,7 @@ public final class ReplicatedFleetTable implements Table {
             harness.row(
                     label(workload, rate),
                     broker.name(),
-                    Sample.median(
-                            runs,
-                            run ->
-                                    (run.usage().cpuSeconds() + run.usage().jitSeconds())
-                                            / harness.runSeconds()),
+                    Sample.median(runs, run -> run.usage().cpuSeconds() / harness.runSeconds()),
                     Sample.median(runs, run -> run.usage().jitSeconds() / harness.runSeconds()),
                     Sample.median(runs, Column.ACK_P50.figure()),
                     Sample.median(runs, Column.ACK_P99.figure()));
@@ -146,7 +142,7 @@ public final class ReplicatedFleetTable implements Table {
             harness.row(
                     label,
                     cluster.name(),
-                    (used.cpuSeconds() + used.jitSeconds()) / seconds,
+                    used.cpuSeconds() / seconds,
                     used.jitSeconds() / seconds,
                     Double.NaN,
                     Double.NaN);
