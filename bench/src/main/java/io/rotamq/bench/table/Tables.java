@@ -24,6 +24,7 @@ final class Tables implements Iterable<String> {
     private final Map<String, Table> tables = new LinkedHashMap<>();
 
     Tables() {
+        tables.put("fleet", new FleetTable());
         tables.put("speed", new SpeedTable());
         tables.put("tls", new TlsTable());
         tables.put("connections", new ConnectionsTable());
