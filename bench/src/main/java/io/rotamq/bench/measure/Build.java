@@ -46,7 +46,8 @@ public record Build(
         return new Cluster(name, etcd, nodes).start();
     }
 
-    private Node prepare(String node, List<String> settings) throws IOException {
+    /** A node that is not started yet. */
+    public Node prepare(String node, List<String> settings) throws IOException {
         return new Node(
                 workspace,
                 node,

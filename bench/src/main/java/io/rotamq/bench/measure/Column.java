@@ -7,9 +7,7 @@ public record Column(String title, ToDoubleFunction<Sample> figure) {
     public static final Column RATE = new Column("Rate, /s", Sample::rate);
     public static final Column CPU = new Column("CPU", Sample::cpu);
     public static final Column JIT =
-            new Column(
-                    "Compiler, % of CPU",
-                    run -> 100 * run.usage().jitSeconds() / run.usage().cpuSeconds());
+            new Column("Compiler, % of CPU", run -> run.usage().jitPercent());
     public static final Column ALLOCATED = new Column("Allocated, B", Sample::allocated);
     public static final Column CLIENT_CPU =
             new Column("Clients' CPU", run -> run.result().cost().ownCpuMicros());

@@ -36,16 +36,20 @@ public final class Harness implements AutoCloseable {
     private static final int WARMUP_RUNS = 3;
 
     private final MeasureOptions options;
+    private final Plan plan;
     private final Path root;
     private final PrintWriter out;
     private final Workspace workspace;
     private final Rivals rivals;
     private final Set<List<Long>> warm = new HashSet<>();
     private final List<String> notes = new ArrayList<>();
+    private final StringBuilder markdown = new StringBuilder();
     private boolean failed;
 
-    public Harness(MeasureOptions options, Path root, PrintWriter out) throws IOException {
+    public Harness(MeasureOptions options, Plan plan, Path root, PrintWriter out)
+            throws IOException {
         this.options = options;
+        this.plan = plan;
         this.root = root.toAbsolutePath();
         this.out = out;
         workspace = new Workspace(Files.createTempDirectory(options.data, "rotamq-measure-"));
@@ -63,15 +67,15 @@ public final class Harness implements AutoCloseable {
     }
 
     public int runs() {
-        return options.runs;
+        return plan.runs();
     }
 
     public double warmupSeconds() {
-        return options.warmup;
+        return plan.warmup();
     }
 
     public double runSeconds() {
-        return options.duration;
+        return plan.duration();
     }
 
     /** The count, or a hundredth of it with --quick. */
@@ -81,7 +85,7 @@ public final class Harness implements AutoCloseable {
 
     /** Whether --rows selects the label. */
     public boolean wants(String label) {
-        return options.rows.matcher(label).find();
+        return plan.rows().matcher(label).find();
     }
 
     public boolean wantsRivals() {
@@ -140,8 +144,15 @@ public final class Harness implements AutoCloseable {
 
     /** Runs the load unmeasured, and more briefly on a JVM that is already warm. */
     public void warmUp(Target target, String load) throws IOException {
+        warmUp(target, load, 1);
+    }
+
+    /** Warms up for a multiple of the usual time. */
+    public void warmUp(Target target, String load, int factor) throws IOException {
         double seconds =
-                target.isJvm() ? options.warmup / WARMUP_RUNS : Math.min(options.warmup, 0.5);
+                target.isJvm()
+                        ? factor * plan.warmup() / WARMUP_RUNS
+                        : Math.min(plan.warmup(), 0.5);
         int parts = target.isJvm() && warm.add(target.pids()) ? WARMUP_RUNS : 1;
         progress(target.name() + ": " + load.replaceFirst("(.{100}).+", "$1..."));
         long start = System.nanoTime();
@@ -160,7 +171,7 @@ public final class Harness implements AutoCloseable {
         Result result =
                 run(
                         target,
-                        timed(load, options.duration),
+                        timed(load, plan.duration()),
                         new RunListener() {
                             @Override
                             public void entering(Phase phase) throws IOException {
@@ -219,13 +230,12 @@ public final class Harness implements AutoCloseable {
     }
 
     public void header(String... titles) {
-        out.println("\n| " + String.join(" | ", titles) + " |\n|" + "---|".repeat(titles.length));
+        print("\n| " + String.join(" | ", titles) + " |\n|" + "---|".repeat(titles.length));
     }
 
     /** Prints a row. Numbers are rounded, and NaN is an empty cell. */
     public void row(Object... cells) {
-        out.println(
-                Stream.of(cells).map(Harness::cell).collect(Collectors.joining(" | ", "| ", " |")));
+        print(Stream.of(cells).map(Harness::cell).collect(Collectors.joining(" | ", "| ", " |")));
     }
 
     /** Adds a paragraph below the table. */
@@ -239,8 +249,18 @@ public final class Harness implements AutoCloseable {
 
     @Override
     public void close() {
-        notes.forEach(note -> out.println("\n" + note));
+        notes.forEach(note -> print("\n" + note));
         workspace.close();
+    }
+
+    /** All that was printed, which is complete after {@link #close}. */
+    public String markdown() {
+        return markdown.toString().strip();
+    }
+
+    private void print(String line) {
+        out.println(line);
+        markdown.append(line).append('\n');
     }
 
     MeasureOptions options() {

@@ -1,5 +1,7 @@
 package io.rotamq.bench.measure;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,16 +16,16 @@ public final class MeasureOptions {
             names = "--runs",
             paramLabel = "N",
             description = "Runs per row; the median counts (default: 3).")
-    int runs = 3;
+    @Nullable Integer runs;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description = "For a JVM's first workload; later ones get a third (default: 15).")
-    double warmup = 15;
+            description = "For a JVM's first workload; later ones get a third.")
+    @Nullable Double warmup;
 
-    @Option(names = "--duration", paramLabel = "SECONDS", description = "Of one run (default: 3).")
-    double duration = 3;
+    @Option(names = "--duration", paramLabel = "SECONDS", description = "Of one run.")
+    @Nullable Double duration;
 
     @Option(
             names = "--quick",
@@ -34,8 +36,8 @@ public final class MeasureOptions {
     @Option(
             names = "--rows",
             paramLabel = "REGEX",
-            description = "Only workloads whose label contains a match.")
-    Pattern rows = Pattern.compile("");
+            description = "Only workloads whose label contains a match; . selects all.")
+    @Nullable Pattern rows;
 
     @Option(names = "--no-rivals", description = "Leave out other brokers.")
     boolean noRivals;
@@ -75,19 +77,24 @@ public final class MeasureOptions {
             description = "A directory on the disk to measure (default: the temporary directory).")
     Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
-    /** Applies --quick, and throws IllegalArgumentException for an invalid option. */
-    public void resolve() {
-        if (runs < 1 || !(warmup >= 0 && duration > 0)) {
+    /**
+     * The default plan of a table, as changed by the options. Throws IllegalArgumentException for
+     * an invalid one.
+     */
+    public Plan applyTo(Plan defaults) {
+        Plan plan =
+                new Plan(
+                        requireNonNullElse(warmup, defaults.warmup()),
+                        requireNonNullElse(runs, defaults.runs()),
+                        requireNonNullElse(duration, defaults.duration()),
+                        requireNonNullElse(rows, defaults.rows()));
+        if (plan.runs() < 1 || !(plan.warmup() >= 0 && plan.duration() > 0)) {
             throw new IllegalArgumentException(
                     "--runs and --duration must be positive, and --warmup at least 0");
         }
         if (!Files.isDirectory(data)) {
             throw new IllegalArgumentException("--data: " + data + " is not a directory");
         }
-        if (quick) {
-            runs = 1;
-            warmup = 0;
-            duration = 0.3;
-        }
+        return quick ? new Plan(0, 1, 0.3, plan.rows()) : plan;
     }
 }

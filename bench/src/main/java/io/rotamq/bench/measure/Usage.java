@@ -34,6 +34,10 @@ public record Usage(
                 now.writtenBytes - before.writtenBytes);
     }
 
+    public double jitPercent() {
+        return 100 * jitSeconds / cpuSeconds;
+    }
+
     private static double allocated(Target target) throws IOException {
         return target instanceof Node node ? (double) node.jvm().allocatedBytes() : Double.NaN;
     }

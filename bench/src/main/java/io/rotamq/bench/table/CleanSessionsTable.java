@@ -18,10 +18,18 @@ final class CleanSessionsTable implements Table {
         }
         Column missing = new Column("Missing", run -> (double) run.messages().counts().missing());
         Comparison table =
-                new Comparison(harness, Column.RATE, Column.CPU, Column.P50, Column.P99, missing);
+                new Comparison(
+                        harness,
+                        Column.RATE,
+                        Column.CPU,
+                        Column.JIT,
+                        Column.P50,
+                        Column.P99,
+                        missing);
         table.add("Shared QoS 1", brokers, "share");
         table.add("Shared QoS 0", brokers, "share --qos 0 --timeout 5s");
         table.add("Shared QoS 2", brokers, "share --qos 2");
+        table.add("Shared QoS 1, 16 KiB", brokers, "share --size 16KiB");
         table.add("Four groups, QoS 1", brokers, "share --groups 4");
         table.add("Shared QoS 0, paced", brokers, "share --qos 0 --rate 10000");
         table.add("Shared QoS 1, paced", brokers, "share --rate 5000");

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Tables of parts of the broker. Each runs the program that lives beside that part and shows its
@@ -32,19 +31,6 @@ final class ComponentTables {
                         StoreFigures.class.getName(),
                         harness.directory(),
                         (int) Math.ceil(harness.runSeconds())));
-    }
-
-    static void largeStore(Harness harness) throws IOException {
-        show(
-                harness,
-                " answers, ",
-                Commands.maven(
-                        harness.root(),
-                        Commands.words(
-                                "-pl server -am test -Dtest=LargeStoreTest"
-                                        + " -Dsurefire.failIfNoSpecifiedTests=false"
-                                        + " -Drotamq.test.heap=4g"),
-                        "-Drotamq.large.mebibytes=" + Math.max(48, harness.scaled(1_024))));
     }
 
     static void link(Harness harness) throws IOException {
@@ -76,22 +62,6 @@ final class ComponentTables {
                         classPath,
                         "io.rotamq.cluster.LinkFigures",
                         harness.scaled(2_000_000)));
-    }
-
-    static void micro(Harness harness) throws IOException {
-        for (String name :
-                Stream.of("Decode", "Encode", "Match", "Group", "Snapshot")
-                        .filter(harness::wants)
-                        .toList()) {
-            show(
-                    harness,
-                    "^(Benchmark|\\w+Benchmark\\.\\w+(:gc.alloc.rate.norm)?) ",
-                    Commands.java(
-                            "-cp",
-                            Commands.classPath(),
-                            Commands.words("org.openjdk.jmh.Main -foe true -prof gc"),
-                            name + "Benchmark"));
-        }
     }
 
     private static void show(Harness harness, String lines, List<String> command)

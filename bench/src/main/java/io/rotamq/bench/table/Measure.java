@@ -2,7 +2,9 @@ package io.rotamq.bench.table;
 
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.MeasureOptions;
-import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.measure.Plan;
+import io.rotamq.bench.page.Machine;
+import io.rotamq.bench.page.Manual;
 import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
@@ -12,11 +14,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -28,16 +32,27 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         abbreviateSynopsis = true,
         usageHelpWidth = 100,
-        description = "Measures real brokers and prints the tables of the docs as Markdown.",
+        description =
+                "Measures real brokers and prints tables as Markdown. Each table has its own"
+                        + " default warm-up, run length and rows.",
         footer = "%n--no-build, as the first argument, skips Maven.")
 public final class Measure implements Callable<Integer> {
+    private static final Set<String> UNPUBLISHED_OPTIONS = Set.of("--write", "--data", "--profile");
+
     private final Path root;
 
     @Parameters(
             paramLabel = "TABLE",
             completionCandidates = Tables.class,
-            description = "Default: all of ${COMPLETION-CANDIDATES}.")
+            description = "Any of ${COMPLETION-CANDIDATES}. Default: those of " + Manual.PAGE + ".")
     private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--write",
+            description =
+                    "Put each finished table into that page, and update its chart and the figures"
+                            + " in README.md.")
+    boolean write;
 
     @Option(
             names = {"-h", "--help"},
@@ -61,29 +76,35 @@ public final class Measure implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Tables tables = new Tables();
-        Map<String, Table> selected = new LinkedHashMap<>();
+        Map<Tables.Entry, Plan> selected = new LinkedHashMap<>();
+        Manual manual = new Manual(root, Machine.describe());
         try {
-            options.resolve();
-            (names.isEmpty() ? tables : names)
-                    .forEach(name -> selected.put(name, tables.named(name)));
+            for (String name : names.isEmpty() ? tables.manual() : names) {
+                Tables.Entry entry = tables.named(name);
+                selected.put(entry, options.applyTo(entry.plan()));
+                if (write) {
+                    manual.requirePlaceFor(name);
+                }
+            }
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         boolean passed = true;
-        for (Map.Entry<String, Table> table : selected.entrySet()) {
-            passed &= measure(table.getKey(), table.getValue());
+        for (Map.Entry<Tables.Entry, Plan> table : selected.entrySet()) {
+            passed &= measure(table.getKey(), table.getValue(), manual);
         }
         return passed ? 0 : 1;
     }
 
-    private boolean measure(String name, Table table) throws IOException {
+    private boolean measure(Tables.Entry entry, Plan plan, Manual manual) throws IOException {
+        String name = entry.name();
         PrintWriter out = spec.commandLine().getOut();
         out.println("\n## " + name);
         long start = System.nanoTime();
         boolean passed = false;
-        Harness harness = new Harness(options, root, out);
+        Harness harness = new Harness(options, plan, root, out);
         try (harness) {
-            table.measure(harness);
+            entry.table().measure(harness);
             passed = !harness.hasFailed();
         } catch (Exception e) { // one table's failure must not cost the others
             e.printStackTrace(spec.commandLine().getErr());
@@ -91,9 +112,32 @@ public final class Measure implements Callable<Integer> {
         harness.progress(name + " took " + Math.round(Wait.secondsSince(start)) + " s");
         if (passed) {
             Workspace.delete(harness.directory());
+            if (write) {
+                manual.write(name, harness.markdown(), command(name)).forEach(harness::progress);
+            }
         } else {
             out.println("\nFAILED; logs and data are in " + harness.directory());
         }
         return passed;
+    }
+
+    /**
+     * The command that repeats a table, so that the page shows any option that shaped its figures.
+     */
+    private String command(String name) {
+        StringBuilder command = new StringBuilder(spec.name() + " " + name);
+        for (OptionSpec option : spec.options()) {
+            if (UNPUBLISHED_OPTIONS.contains(option.longestName())) {
+                continue;
+            }
+            for (String value : option.originalStringValues()) {
+                command.append(' ').append(option.longestName());
+                if (!option.typeInfo().isBoolean()) {
+                    command.append('=')
+                            .append(value.matches("[\\w./=-]+") ? value : "'" + value + "'");
+                }
+            }
+        }
+        return command.toString();
     }
 }

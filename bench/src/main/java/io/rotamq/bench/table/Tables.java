@@ -1,5 +1,6 @@
 package io.rotamq.bench.table;
 
+import io.rotamq.bench.measure.Plan;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.table.cluster.AdoptionTable;
 import io.rotamq.bench.table.cluster.ClusterTable;
@@ -7,63 +8,83 @@ import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.stream.BacklogTable;
+import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
-import io.rotamq.bench.table.stream.ReplicatedStreamsTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
 import io.rotamq.bench.table.stream.SlowMemberTable;
-import io.rotamq.bench.table.stream.StreamsTable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
-/** The tables by name, in the order in which they run. */
+/** The tables by name, each with the plan that it needs to measure warm JVMs. */
 final class Tables implements Iterable<String> {
-    private final Map<String, Table> tables = new LinkedHashMap<>();
+    private static final Plan USUAL = Plan.of(15, 3);
+
+    record Entry(String name, Table table, Plan plan) {}
+
+    private final Map<String, Entry> tables = new LinkedHashMap<>();
+    private final List<String> manual;
 
     Tables() {
-        tables.put("fleet", new FleetTable());
-        tables.put("speed", new SpeedTable());
-        tables.put("tls", new TlsTable());
-        tables.put("connections", new ConnectionsTable());
-        tables.put("limits", AccessTables::limits);
-        tables.put("logins", AccessTables::logins);
-        tables.put("clean", new CleanSessionsTable());
-        tables.put("strategies", new StrategiesTable());
-        tables.put("trace", new TraceTable());
-        tables.put("persistent", new PersistentSessionsTable());
-        tables.put("recovery", new RecoveryTable());
-        tables.put("paging", new PagingTable());
-        tables.put("streams", new StreamsTable());
-        tables.put("backlog", new BacklogTable());
-        tables.put("slow-member", new SlowMemberTable());
-        tables.put("settlement", new SettlementTable());
-        tables.put("runner", new RunnerTable());
-        tables.put("cluster", new ClusterTable());
-        tables.put("node-failure", new NodeFailureTable());
-        tables.put("subscriptions", new SubscriptionsTable());
-        tables.put("replicated-fleet", new ReplicatedFleetTable());
-        tables.put("replicated-streams", new ReplicatedStreamsTable());
-        tables.put("failover", new FailoverTable());
-        tables.put("partitions", new PartitionsTable());
-        tables.put("replicated-sessions", new ReplicatedSessionsTable());
-        tables.put("dashboard", DashboardTables::cost);
-        tables.put("dashboard-views", DashboardTables::views);
-        tables.put("adoption", new AdoptionTable());
-        tables.put("store", ComponentTables::store);
-        tables.put("large-store", ComponentTables::largeStore);
-        tables.put("link", ComponentTables::link);
-        tables.put("micro", ComponentTables::micro);
+        add("replicated-fleet", new ReplicatedFleetTable(), USUAL);
+        add("fleet", new FleetTable(), Plan.of(15, 5));
+        add(
+                "clean",
+                new CleanSessionsTable(),
+                Plan.of(21, 2).withRows("^Shared QoS .(, 16 KiB)?$"));
+        add(
+                "durable",
+                new DurableTable(),
+                Plan.of(21, 2).withRows("^(Stream|Persistent|Three replicas, 8)"));
+        add("cluster", new ClusterTable(), Plan.of(36, 2).withRows("^(Remote|Local)$|800 keys"));
+        add("paging", new PagingTable(), USUAL.withRows("small"));
+        add("runner", new RunnerTable(), Plan.of(9, 2));
+        add("failover", new FailoverTable(), Plan.of(9, 2));
+        manual = List.copyOf(tables.keySet());
+
+        add("speed", new SpeedTable(), USUAL);
+        add("tls", new TlsTable(), USUAL);
+        add("connections", new ConnectionsTable(), USUAL);
+        add("limits", AccessTables::limits, USUAL);
+        add("logins", AccessTables::logins, USUAL);
+        add("strategies", new StrategiesTable(), USUAL);
+        add("trace", new TraceTable(), USUAL);
+        add("persistent", new PersistentSessionsTable(), USUAL);
+        add("recovery", new RecoveryTable(), USUAL);
+        add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
+        add("backlog", new BacklogTable(), USUAL);
+        add("slow-member", new SlowMemberTable(), USUAL);
+        add("settlement", new SettlementTable(), USUAL);
+        add("node-failure", new NodeFailureTable(), USUAL);
+        add("subscriptions", new SubscriptionsTable(), USUAL);
+        add("partitions", new PartitionsTable(), USUAL);
+        add("replicated-sessions", new ReplicatedSessionsTable(), USUAL);
+        add("dashboard", DashboardTables::cost, USUAL);
+        add("dashboard-views", DashboardTables::views, USUAL);
+        add("adoption", new AdoptionTable(), USUAL);
+        add("store", ComponentTables::store, USUAL);
+        add("link", ComponentTables::link, USUAL);
     }
 
-    Table named(String name) {
-        Table table = tables.get(name);
-        if (table == null) {
+    private void add(String name, Table table, Plan plan) {
+        tables.put(name, new Entry(name, table, plan));
+    }
+
+    /** The tables of the manual, in the order of its page. */
+    List<String> manual() {
+        return manual;
+    }
+
+    Entry named(String name) {
+        Entry entry = tables.get(name);
+        if (entry == null) {
             throw new IllegalArgumentException("there is no table '" + name + "'");
         }
-        return table;
+        return entry;
     }
 
     @Override

@@ -27,7 +27,13 @@ public final class ClusterTable implements Table {
                                     + " \"topic\"}");
         }
         Comparison table =
-                new Comparison(harness, Column.RATE, Column.CPU, Column.ACK_P50, Column.ACK_P99);
+                new Comparison(
+                        harness,
+                        Column.RATE,
+                        Column.CPU,
+                        Column.JIT,
+                        Column.ACK_P50,
+                        Column.ACK_P99);
 
         String share = "share --subscribers 6";
         // Remote comes first, so that the long warm-up reaches all nodes.

@@ -22,7 +22,7 @@ final class StreamSetup {
     /** The default number of publishers and of consumers in {@code rotamq bench}. */
     static final int CLIENTS = 8;
 
-    private record Round(double rate, double cpu, double clientCpu) {}
+    private record Round(double rate, double cpu, double jitPercent, double clientCpu) {}
 
     private StreamSetup() {}
 
@@ -55,7 +55,7 @@ final class StreamSetup {
 
     /** A table with the columns that {@link #addRival} fills. */
     static Comparison table(Harness harness) {
-        return new Comparison(harness, Column.RATE, Column.CPU, Column.CLIENT_CPU);
+        return new Comparison(harness, Column.RATE, Column.CPU, Column.JIT, Column.CLIENT_CPU);
     }
 
     /** Measures a rival with its own client, prints its row and kills it. */
@@ -91,6 +91,7 @@ final class StreamSetup {
                 rival.name(),
                 Sample.median(rounds, Round::rate),
                 Sample.median(rounds, Round::cpu),
+                Sample.median(rounds, Round::jitPercent),
                 Sample.median(rounds, Round::clientCpu));
     }
 
@@ -98,9 +99,11 @@ final class StreamSetup {
         Usage before = Usage.before(rival);
         MatchResult line = load.awaitOutput("messages=(\\d+) nanos=(\\d+) cpu-nanos=(\\d+)\n");
         double messages = Double.parseDouble(line.group(1));
+        Usage used = Usage.since(before, rival);
         return new Round(
                 messages * 1e9 / Double.parseDouble(line.group(2)),
-                Usage.since(before, rival).cpuSeconds() * 1e6 / messages,
+                used.cpuSeconds() * 1e6 / messages,
+                used.jitPercent(),
                 Double.parseDouble(line.group(3)) / 1e3 / messages);
     }
 }
