@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** All clients of a run with their history, as the thread that injects the faults directs them. */
 final class Clients implements AutoCloseable {
     private static final int SHOWN = 10;
+
+    /** Per publisher, since a group's backlog may be on each publisher's node. */
+    private static final int BURST = 2 * Testbed.RESIDENT_MESSAGES;
 
     private final List<Subscription> subscriptions;
     private final Checker checker;
@@ -107,6 +111,21 @@ final class Clients implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Makes the queues of offline subscribers long enough to page, whatever the rate. */
+    void burst() {
+        publishers.forEach(each -> run(() -> each.burst(BURST)));
+    }
+
+    /** Takes all subscribers offline until the count of messages on disk is positive. */
+    void verifyPaging(LongSupplier pagedMessages) {
+        subscribers.values().stream().flatMap(List::stream).forEach(each -> run(each::goOffline));
+        burst();
+        await(
+                "queues do not page",
+                () -> pagedMessages.getAsLong() > 0 ? List.of() : List.of("no node has a page"));
+        verify();
     }
 
     /** Takes every client offline, in the middle of its exchanges. */

@@ -168,6 +168,9 @@ public final class FaultCommand implements Callable<Integer> {
             clients.start(rate);
             clients.verify();
             testbed.awaitHealthy();
+            if (shouldPage()) {
+                clients.verifyPaging(testbed::pagedMessages);
+            }
             if (broker == null && rounds >= ROUNDS_TO_TRAIN) {
                 print("training an AOT cache for the nodes");
                 image.train(testbed.node(0), () -> exercise(testbed, clients));
@@ -175,14 +178,17 @@ public final class FaultCommand implements Callable<Integer> {
             }
             long start = System.nanoTime();
             int number = 0;
+            int withPages = 0;
             for (Round round : Round.schedule(seed, faults, rounds)) {
                 print("round " + ++number + "/" + rounds + ": " + round.describe());
                 long roundStart = System.nanoTime();
-                round.run(testbed, clients);
+                long paged = round.run(testbed, clients);
+                withPages += paged > 0 ? 1 : 0;
                 print(
-                        "  passed in %.1f s; so far %s; about %.0f min left"
+                        "  passed in %.1f s with %d messages paged; so far %s; about %.0f min left"
                                 .formatted(
                                         Wait.secondsSince(roundStart),
+                                        paged,
                                         clients.summary(),
                                         Wait.secondsSince(start)
                                                 / number
@@ -192,8 +198,16 @@ public final class FaultCommand implements Callable<Integer> {
             print("final verification");
             clients.verify();
             clients.verifyReplay();
-            print("PASSED " + rounds + " rounds: " + clients.summary());
+            print(
+                    "PASSED %d rounds: %s; %d faults hit paged queues"
+                            .formatted(rounds, clients.summary(), withPages));
         }
+    }
+
+    /** Streams have no queues, and --set may turn paging off or delay it. */
+    private boolean shouldPage() {
+        return workloads.stream().anyMatch(each -> each != FaultWorkload.STREAMS)
+                && settings.stream().noneMatch(each -> each.startsWith("storage.queues."));
     }
 
     private static void exercise(Testbed testbed, Clients clients) {

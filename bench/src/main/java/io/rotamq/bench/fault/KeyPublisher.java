@@ -33,6 +33,7 @@ final class KeyPublisher extends FailoverClient {
     private final Map<Integer, MessageId> inFlight = new LinkedHashMap<>();
     private final Set<Integer> released = new HashSet<>();
     private int packetId;
+    private int burstLeft;
 
     KeyPublisher(ClientContext context, String topic, int node, int qos, Duration interval) {
         super(context, topic + "-publisher-" + node, qos == 2, node);
@@ -78,10 +79,27 @@ final class KeyPublisher extends FailoverClient {
         inFlight.remove(answered);
         released.remove(answered);
         ready.add(new MessageId(message.key(), message.sequence() + 1));
+        continueBurst();
+    }
+
+    /** Publishes so many further messages as fast as they are acknowledged. */
+    void burst(int messages) {
+        burstLeft = messages;
+        continueBurst();
+    }
+
+    private void continueBurst() {
+        for (; burstLeft > 0 && canPublish(); burstLeft--) {
+            publishNext();
+        }
+    }
+
+    private boolean canPublish() {
+        return isConnected() && !ready.isEmpty();
     }
 
     private void publishNext() {
-        if (isConnected() && !ready.isEmpty()) {
+        if (canPublish()) {
             do {
                 packetId = packetId % 65_535 + 1;
             } while (inFlight.containsKey(packetId));

@@ -85,11 +85,14 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 + (starts().steps().size() > 1 ? "; starts " + starts() : "");
     }
 
-    void run(Testbed testbed, Clients clients) throws IOException {
+    /** Returns how many messages were in pages when the fault began. */
+    long run(Testbed testbed, Clients clients) throws IOException {
         Random random = new Random(seed);
         clients.spreadPublishers();
         clients.disconnectSome(random);
+        clients.burst();
         Wait.pause(LEAD_IN);
+        long paged = testbed.pagedMessages();
         clients.note("FAULT " + describe());
         inject(testbed, clients, random);
         switch (fault) {
@@ -116,6 +119,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         testbed.nodes().forEach(Node::awaitReady);
         clients.verify();
         testbed.awaitHealthy();
+        return paged;
     }
 
     private void inject(Testbed testbed, Clients clients, Random random) throws IOException {

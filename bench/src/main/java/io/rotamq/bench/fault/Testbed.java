@@ -13,12 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Three replicated nodes and an etcd, each on its own host of a private network. */
 final class Testbed {
     static final int NODES = 3;
+
+    /** The length from which a queue continues on disk. */
+    static final int RESIDENT_MESSAGES = 8;
 
     /** Stands for etcd among the indexes of the nodes. */
     static final int ETCD = NODES;
@@ -37,6 +42,8 @@ final class Testbed {
     /** Longer than a leader's heartbeat, which tells its followers what to apply. */
     private static final Duration APPLY_TIME = Duration.ofSeconds(1);
 
+    private static final Pattern PAGED = Pattern.compile("(?m)^rotamq_queue_disk_messages (\\S+)$");
+
     private static final List<String> SETTINGS =
             List.of(
                     "cluster.replicas=3",
@@ -48,7 +55,7 @@ final class Testbed {
                     "storage.reserve=0",
                     "session.max-queued-messages=1000000",
                     // Every fault then meets queues and backlogs that are partly on disk.
-                    "storage.queues.resident-messages=8",
+                    "storage.queues.resident-messages=" + RESIDENT_MESSAGES,
                     "sharing.max-retry-delay=1s");
 
     private final Workspace workspace;
@@ -216,6 +223,20 @@ final class Testbed {
 
     private static boolean isLedBy(JsonNode group, Node node) {
         return group.path("leader").asString("").equals(node.name());
+    }
+
+    /** The queued messages that are now in pages, on the nodes that answer. */
+    long pagedMessages() {
+        return nodes().stream().mapToLong(Testbed::pagedMessages).sum();
+    }
+
+    private static long pagedMessages(Node node) {
+        try {
+            Matcher gauge = PAGED.matcher(node.text("GET", "/metrics", null));
+            return gauge.find() ? (long) Double.parseDouble(gauge.group(1)) : 0;
+        } catch (IOException _) {
+            return 0; // a fenced node closes its listeners for a while
+        }
     }
 
     /** Saves each node's own view and thread dump, for diagnosis only. */

@@ -30,7 +30,8 @@ class FaultsTest {
     @Test
     void noGuaranteeBreaksThroughAPauseAPartitionAndAWipedDisk() throws Exception {
         assertThat(run(0, "--rounds 3 --rate 30 --faults pause,partition,wipe"))
-                .containsPattern("PASSED 3 rounds: [1-9]\\d+ acknowledged");
+                .containsPattern(
+                        "PASSED 3 rounds: [1-9]\\d+ acknowledged.* [1-3] faults hit paged");
     }
 
     @Test
