@@ -22,8 +22,12 @@ public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
         UNANNOUNCED_BATCH
     }
 
-    /** A run, and the ordinal of its next message. */
-    public record Cursor(long token, long ordinal) {}
+    /**
+     * A run, and the ordinal of its next message.
+     *
+     * @param inherited see {@link RunRecord.Extent#inherited}
+     */
+    public record Cursor(long token, long ordinal, boolean inherited) {}
 
     @SuppressWarnings("EnumOrdinal") // its order is part of the format
     List<Long> numbers() {
@@ -31,6 +35,7 @@ public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
         for (Cursor run : runs) {
             numbers.add(run.token());
             numbers.add(run.ordinal());
+            numbers.add(run.inherited() ? 1L : 0L);
         }
         return numbers;
     }
@@ -41,15 +46,15 @@ public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
             return null;
         }
         long type = numbers.getFirst();
-        if (numbers.size() < 4
-                || numbers.size() % 2 != 0
+        if (numbers.size() < 5
+                || numbers.size() % 3 != 2
                 || type < 0
                 || type >= Type.values().length) {
             throw new StoreException("the pages of a session snapshot are damaged");
         }
         List<Cursor> runs = new ArrayList<>();
-        for (int i = 2; i < numbers.size(); i += 2) {
-            runs.add(new Cursor(numbers.get(i), numbers.get(i + 1)));
+        for (int i = 2; i < numbers.size(); i += 3) {
+            runs.add(new Cursor(numbers.get(i), numbers.get(i + 1), numbers.get(i + 2) != 0));
         }
         return new PageTransfer(Type.values()[(int) type], numbers.get(1).intValue(), runs);
     }

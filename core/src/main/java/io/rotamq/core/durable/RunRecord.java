@@ -50,6 +50,7 @@ public record RunRecord(
      * The messages that remain; ends are exclusive.
      *
      * @param firstArrival no greater than the first message's arrival number
+     * @param inherited whether some were queued for an earlier login of the session
      */
     public record Extent(
             long firstOffset,
@@ -57,8 +58,9 @@ public record RunRecord(
             long firstOrdinal,
             long endOrdinal,
             long firstArrival,
-            long lastArrival) {
-        public static final Extent EMPTY = new Extent(0, 0, 0, 0, 0, 0);
+            long lastArrival,
+            boolean inherited) {
+        public static final Extent EMPTY = new Extent(0, 0, 0, 0, 0, 0, false);
 
         public long messages() {
             return endOrdinal - firstOrdinal;
@@ -81,7 +83,9 @@ public record RunRecord(
                 .varint(token);
         batch.varint(extent.firstOffset()).varint(extent.endOffset());
         batch.varint(extent.firstOrdinal()).varint(extent.endOrdinal());
-        batch.varint(extent.firstArrival()).varint(extent.lastArrival()).end();
+        batch.varint(extent.firstArrival()).varint(extent.lastArrival());
+        RecordFields.flag(batch, extent.inherited());
+        batch.end();
     }
 
     /** Deletes the summary and the remaining messages. */
@@ -120,7 +124,8 @@ public record RunRecord(
                                 in.varint(),
                                 in.varint(),
                                 in.varint(),
-                                in.varint()));
+                                in.varint(),
+                                in.flag()));
         in.end();
         return record;
     }

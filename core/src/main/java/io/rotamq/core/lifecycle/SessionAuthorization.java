@@ -15,6 +15,7 @@ import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +100,20 @@ public final class SessionAuthorization {
                                                                         who, filter))
                                                 != null,
                         topic -> !mayReceive(session, client, topic, previous));
+        checkPages(session, client, previous);
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
+    }
+
+    private void checkPages(Session session, Identity client, Identity previous) {
+        boolean loginChanged =
+                !authorizer.isSameLogin(previous, client)
+                        || !Objects.equals(previous.grant().rules(), client.grant().rules());
+        session.subscriptionEditor()
+                .revokePaged(
+                        loginChanged,
+                        (topic, inherited) ->
+                                !mayReceive(session, client, topic, inherited ? null : client));
     }
 
     /** Whether a due will may be published; if not, it is counted as dropped. */
@@ -138,13 +151,16 @@ public final class SessionAuthorization {
     /**
      * What an authorization service once allowed stays with the same login. It is not passed on to
      * another, and does not stand in for the rules of an earlier login.
+     *
+     * @param previous null for an unknown login
      */
     private @Nullable String denial(
-            Identity client, Identity previous, Function<Identity, Decision> request) {
+            Identity client, @Nullable Identity previous, Function<Identity, Decision> request) {
         Decision decision = request.apply(client);
         if (decision.equals(Decision.ASK)) {
             boolean stays =
-                    authorizer.isSameLogin(previous, client)
+                    previous != null
+                            && authorizer.isSameLogin(previous, client)
                             && request.apply(previous).equals(Decision.ASK);
             return stays ? null : "it was allowed for another login";
         }
@@ -153,7 +169,7 @@ public final class SessionAuthorization {
 
     /** A message can outlive its subscription, and then its own topic decides. */
     private boolean mayReceive(
-            Session session, Identity client, TopicName topic, Identity previous) {
+            Session session, Identity client, TopicName topic, @Nullable Identity previous) {
         if (denial(client, previous, who -> authorizer.receive(who, topic)) == null) {
             return true;
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PageRun {
     final long id;
-    final long rank;
+    long rank;
     final long token;
 
     long firstOffset;
@@ -21,8 +21,9 @@ public final class PageRun {
     long lastArrival;
     long source;
     long expected;
+    boolean inherited;
 
-    /** The ordering key of all its messages, if they have one and it is known. */
+    /** The ordering key of all its messages, or their {@link KeyRuns.Owner}, if that is known. */
     @Nullable Object key;
 
     /** Whether a read is queued or in progress. */
@@ -52,6 +53,7 @@ public final class PageRun {
         this.endOrdinal = extent.endOrdinal();
         this.firstArrival = extent.firstArrival();
         this.lastArrival = extent.lastArrival();
+        this.inherited = extent.inherited();
     }
 
     RunRecord record(RunRecord.Owner owner, long boundary) {
@@ -69,7 +71,8 @@ public final class PageRun {
                         firstOrdinal,
                         endOrdinal,
                         firstArrival,
-                        lastArrival));
+                        lastArrival,
+                        inherited));
     }
 
     public boolean isEmpty() {
@@ -90,7 +93,7 @@ public final class PageRun {
 
     /** Where another node would continue it. */
     public PageTransfer.Cursor cursor() {
-        return new PageTransfer.Cursor(token, firstOrdinal);
+        return new PageTransfer.Cursor(token, firstOrdinal, inherited);
     }
 
     public long source() {
@@ -99,6 +102,10 @@ public final class PageRun {
 
     public long expected() {
         return expected;
+    }
+
+    public boolean isInherited() {
+        return inherited;
     }
 
     /** Null for a run of mixed keys. */

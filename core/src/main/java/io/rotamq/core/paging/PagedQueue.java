@@ -220,6 +220,14 @@ public final class PagedQueue<T> {
         save(run);
     }
 
+    /** Sets {@link RunRecord.Extent#inherited}, until the run's messages are gone. */
+    public void inherit(PageRun run) {
+        if (!run.inherited && (!run.isEmpty() || run.source != 0)) {
+            run.inherited = true;
+            save(run);
+        }
+    }
+
     /** Deletes a run, with any messages that it has. */
     public void removeRun(PageRun run) {
         runs.remove(run);
@@ -276,6 +284,7 @@ public final class PagedQueue<T> {
         resize(run.firstOrdinal - ordinal, run.firstOffset - offset);
         run.firstOffset = offset;
         run.firstOrdinal = ordinal;
+        run.inherited &= !run.isEmpty() || run.source != 0;
         save(run);
     }
 

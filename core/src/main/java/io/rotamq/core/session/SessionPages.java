@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +43,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     private final SessionState state;
     private final MessageStore store;
     private final Pager pager;
-    private @Nullable Predicate<TopicName> denied;
 
-    /** What the latest change of user has revoked. No later check may give these messages back. */
-    private Predicate<Message> withheld = _ -> false;
-
-    private @Nullable String user;
+    /** From the latest check of access, which precedes every connection. */
+    private BiPredicate<TopicName, Boolean> denied = (_, _) -> false;
 
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
@@ -67,7 +64,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         this.state = session.state();
         this.store = Objects.requireNonNull(session.port.messageStore());
         this.pager = store.pager();
-        this.user = state.record().username();
+
         this.waitingSince = pager.clock().millis();
         this.paged =
                 runs.isEmpty()
@@ -92,14 +89,12 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 && ref.sequence() > paged.boundary();
     }
 
-    /** The client may no longer receive these topics. */
-    void revoke(Predicate<TopicName> topics) {
+    /** See {@link SubscriptionEditor#revokePaged}. */
+    void revoke(boolean loginChanged, BiPredicate<TopicName, Boolean> topics) {
         denied = topics;
         dueAt = 0;
-        if (!Objects.equals(user, state.record().username())) {
-            user = state.record().username();
-            long changed = pager.clock().millis();
-            withheld = message -> message.age(changed) >= 0 && topics.test(message.topic());
+        if (loginChanged) {
+            paged.runs().forEach(paged::inherit);
         }
         paged.schedule();
     }
@@ -203,7 +198,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         dueAt = now;
         for (PageRecord record : page) {
             Message message = pager.message(record);
-            DropReason reason = dropReason(message, now);
+            DropReason reason = dropReason(run, message, now);
             if (reason == null && !loads && excess(taken, bytes)) {
                 reason = DropReason.QUEUE_FULL;
             }
@@ -224,8 +219,8 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         session.outbox.sendQueued();
     }
 
-    private @Nullable DropReason dropReason(Message message, long now) {
-        if ((denied != null && denied.test(message.topic())) || withheld.test(message)) {
+    private @Nullable DropReason dropReason(PageRun run, Message message, long now) {
+        if (denied.test(message.topic(), run.isInherited())) {
             return DropReason.NOT_AUTHORIZED;
         }
         if (message.isExpired(now)) {
@@ -281,7 +276,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 runs.add(run.cursor());
             }
             if (run.source() != 0) {
-                runs.add(new PageTransfer.Cursor(run.source(), run.expected()));
+                runs.add(new PageTransfer.Cursor(run.source(), run.expected(), run.isInherited()));
             }
         }
         return runs.isEmpty()
@@ -293,7 +288,10 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** Holds everything that is queued from now on behind the announced runs. */
     void await(PageTransfer manifest) {
         for (PageTransfer.Cursor run : manifest.runs()) {
-            paged.addRun(0, run.token(), run.ordinal());
+            PageRun awaited = paged.addRun(0, run.token(), run.ordinal());
+            if (run.inherited()) {
+                paged.inherit(awaited);
+            }
         }
     }
 

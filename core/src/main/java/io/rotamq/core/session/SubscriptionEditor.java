@@ -12,6 +12,7 @@ import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -105,6 +106,19 @@ public final class SubscriptionEditor {
         }
         outbox.unfinished.revoke(deniedFilter, deniedTopic);
         fence.lift();
+    }
+
+    /**
+     * The same for paged messages, which are checked as they are read. A change of login is stored
+     * with the pages, since they can outlast this process and node.
+     *
+     * @param denied given a topic, and whether the message may be from an earlier login
+     */
+    public void revokePaged(boolean loginChanged, BiPredicate<TopicName, Boolean> denied) {
+        SessionPages pages = state.queue.pages();
+        if (pages != null) {
+            pages.revoke(loginChanged, denied);
+        }
     }
 
     /** Removes every subscription of a session whose deliveries were already disposed of. */

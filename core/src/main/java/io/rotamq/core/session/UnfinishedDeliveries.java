@@ -187,10 +187,7 @@ final class UnfinishedDeliveries {
             }
         }
         returnQueued(deniedMember, returns);
-        SessionPages pages = queue.pages();
-        if (pages != null) {
-            pages.revoke(deniedTopic);
-        }
+
         for (QueuedDelivery each :
                 dequeue(
                         w -> w.member() == null && deniedTopic.test(w.message().topic()),
