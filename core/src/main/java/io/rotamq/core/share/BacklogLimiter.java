@@ -75,11 +75,13 @@ final class BacklogLimiter {
     }
 
     /**
-     * QoS 0 may stay in memory, where the default limits still hold. A group that orders by key
-     * pages it too, and what it has read back from disk must not be dropped.
+     * QoS 0 may stay in memory, where the default limits still hold. What has been read back from
+     * disk must not be dropped, even if it exceeds them.
      */
     private static boolean exceedsInMemory(Group group, BacklogLimits limits) {
-        return !group.ordersByKey()
+        BacklogQueue oldest = group.backlog.oldest();
+        return oldest != null
+                && oldest.isQos0()
                 && (group.backlog.size() > limits.maximumMessages()
                         || group.pendingBytes() - group.quota.pagedBytes() > limits.maximumBytes());
     }

@@ -14,7 +14,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Roster;
 import java.util.Deque;
@@ -24,9 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages a group's {@link Backlog}, which then holds only a window of the oldest messages. If a few
- * ordering keys or one slow member fill that window, reading continues and moves their messages to
- * {@linkplain KeyRuns runs of their own}. Owned by the group's owner shard.
+ * Pages a group's {@link Backlog}, which then holds only a window of the oldest messages. If hot
+ * keys or slow members fill that window, reading continues and moves their messages to {@linkplain
+ * KeyRuns runs of their own}. Owned by the group's owner shard.
  */
 final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     /** A full window with no more queues than this is filled by hot keys. */
@@ -49,7 +49,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     /** Whether the tail has had a message without a store id, which nothing may overtake. */
     private boolean hadUnstored;
 
-    private boolean memberIdle;
+    /** The roster by which the runs of members were last checked. */
+    private @Nullable Roster roster;
 
     /** Continues with stored runs, or begins to page if there are none. */
     BacklogPages(GroupOwner owner, Group group, MessageStore store, List<RunRecord> stored) {
@@ -144,8 +145,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     /** A message has left that queue. */
     void dequeued(BacklogQueue queue) {
         PageRun run = runs.find(queue.key());
-        if (run != null && !run.isEmpty() && wanted(run) > 0) {
-            paged.request(run);
+        if (run != null) {
+            request(run);
         }
     }
 
@@ -183,9 +184,11 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
 
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
     private void followPolicy() {
-        if (policy != owner.currentBacklog(group).policy()) {
+        Roster members = group.roster();
+        if (policy != owner.currentBacklog(group).policy() || roster != members) {
             policy = backlog.policy();
-            runs.follow(keyRule(policy));
+            roster = members;
+            runs.follow(keyRule(policy), policy.strategy().owners(members));
         }
     }
 
@@ -197,8 +200,9 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
             IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
             detach().forEach(entry -> admit(entry, ready));
             owner.dispatchLoaded(group, ready);
-        } else if (!runs.next().isEmpty() && wanted(runs.next()) > 0) {
-            paged.request(runs.next());
+        } else {
+            List.copyOf(runs.ofOwners()).forEach(this::request);
+            request(runs.next());
         }
     }
 
@@ -218,24 +222,21 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     public long wanted(PageRun run) {
         Object key = run.key();
         if (key == null) {
-            return hasRoom(2) || passesFullKeys(run) || growsForIdleMember()
+            boolean refills = hasRoom(2) && runs.ofOwners().stream().allMatch(PageRun::isEmpty);
+            return refills || (canPass() && (hasFewKeys() || hasIdleMemberWithoutRun()))
                     ? budget.pageBytes()
+                    : 0;
+        }
+        if (key instanceof KeyRuns.Owner(Candidate member)) {
+            long share = Math.max(1, window(run) / (4L * runs.ofOwners().size()));
+            return hasRoom(2) || (canPass() && (hasFewKeys() || isIdle(member)))
+                    ? Math.min(budget.pageBytes(), share * run.averageSize())
                     : 0;
         }
         long share = Math.max(1, window(run) / (4L * runs.ofKeys().size()));
         return backlog.size(key) <= share / 2
                 ? Math.min(budget.pageBytes(), share * run.averageSize())
                 : 0;
-    }
-
-    /**
-     * A slow member may have too many keys for a run each, so the window grows while memory allows.
-     */
-    private boolean growsForIdleMember() {
-        return !budget.isMemoryShort()
-                && !group.isPaused()
-                && pager.canSpill()
-                && group.hasIdleKeyOwner();
     }
 
     /** How many messages like those of the run fit the window. */
@@ -253,15 +254,43 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
                         && !budget.exceedsMemory(bytes, group.isConsuming()));
     }
 
-    /** Whether to read on although the window is full, because other keys may wait behind it. */
-    private boolean passesFullKeys(PageRun run) {
-        return runs.hasKeys()
-                && (memberIdle || backlog.queues() <= FEW_KEYS)
-                && group.isConsuming()
-                && !group.isPaused()
-                && runs.ofKeys().size() < Math.max(FEW_KEYS, window(run) / 2)
-                && (hasRoom(0.5) || backlog.queues() <= FEW_KEYS)
-                && pager.canSpill();
+    /**
+     * Whether reading may continue although the window is full. Only messages for idle members are
+     * then loaded, but those can pile up too, for example while they await a retry.
+     */
+    private boolean canPass() {
+        if (!runs.hasKeys() || !group.isConsuming() || group.isPaused() || !pager.canSpill()) {
+            return false;
+        }
+        return hasFewKeys()
+                || hasRoom(0.5)
+                || (runs.hasOwners()
+                        && (!budget.isMemoryShort()
+                                || group.quota.held() - tailCost <= 2 * budget.residentBytes()));
+    }
+
+    private boolean hasFewKeys() {
+        return backlog.queues() <= FEW_KEYS;
+    }
+
+    /** Whether nothing in the window is ready for it. */
+    private static boolean isIdle(@Nullable Candidate member) {
+        return member != null && Member.of(member).waitingQueues() == 0;
+    }
+
+    /** Such a member's next message can only be in a shared run. */
+    private boolean hasIdleMemberWithoutRun() {
+        Roster members = group.roster();
+        for (int i = 0; i < members.rotationSize(); i++) {
+            Candidate member = members.inRotation(i);
+            if (isIdle(member) && (member.grant().qos() > 0 || !policy.ordersByKey())) {
+                PageRun own = runs.ofOwner(new KeyRuns.Owner(member));
+                if (own == null || own.isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Override
@@ -283,7 +312,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
                                 DropReason.EXPIRED, pager.meter(), message, null, message.topic());
                 continue;
             }
-            PageRun own = run.key() == null ? ownRun(message, full) : null;
+            PageRun own = nextRun(run, message, full);
             if (own == null) {
                 admit(load(message), ready);
             } else {
@@ -295,24 +324,37 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         written.forEach(paged::saveChanges);
         runs.removeIfDrained(run);
         owner.dispatchLoaded(group, ready);
-        memberIdle = memberIdle && hasIdleMember();
+
         written.add(run);
-        written.forEach(this::requestKey);
+        written.stream().filter(each -> each.key() != null).forEach(this::request);
     }
 
-    /** The key's own run, which is created if the key has its share of a full window. */
-    private @Nullable PageRun ownRun(Message message, boolean full) {
-        if (!runs.hasKeys()) {
+    /**
+     * The run that a message which was read moves to; null if it is loaded. A full window takes
+     * nothing for a member that has work there, nor for a key that has its share.
+     */
+    private @Nullable PageRun nextRun(PageRun from, Message message, boolean full) {
+        boolean shared = from.key() == null;
+        if (!runs.hasKeys() || !(shared || from.key() instanceof KeyRuns.Owner)) {
             return null;
         }
         Object key = policy.queueKey(message);
-        PageRun own = runs.find(key);
-        int share = Math.max(1, budget.residentMessages() / KEY_SHARE);
-        return own == null && full && backlog.size(key) >= share ? runs.create(key) : own;
+        KeyRuns.Owner keyOwner =
+                shared && (full || !runs.ofOwners().isEmpty()) ? runs.ownerOf(message) : null;
+        PageRun ofOwner = runs.ofOwner(keyOwner);
+        PageRun existing = ofOwner == null ? runs.find(key) : ofOwner;
+        if (existing != null || !full) {
+            return existing;
+        }
+        if (keyOwner != null && !hasFewKeys() && !isIdle(keyOwner.member())) {
+            return runs.createFor(keyOwner);
+        }
+        long share = Math.max(1, window(from) / KEY_SHARE);
+        return backlog.size(key) >= share ? runs.create(key) : null;
     }
 
-    private void requestKey(PageRun run) {
-        if (run.key() != null && !run.isEmpty() && wanted(run) > 0) {
+    private void request(PageRun run) {
+        if (!run.isEmpty() && wanted(run) > 0) {
             paged.request(run);
         }
     }
@@ -335,23 +377,10 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
 
     @Override
     public boolean tick() {
-        memberIdle = runs.hasKeys() && hasIdleMember();
-        updateLimit(0);
-        List.copyOf(runs.ofKeys()).forEach(this::requestKey);
-        return true;
-    }
 
-    /** Whether a connected member has no job at all, although the window is full. */
-    private boolean hasIdleMember() {
-        Roster roster = group.roster();
-        for (int i = 0; i < roster.size(); i++) {
-            Member member = Member.of(roster.member(i));
-            ConnectionDetails connection = member.recipient().connectionDetails();
-            if (connection != null && member.recipient().window().free() >= connection.window()) {
-                return true;
-            }
-        }
-        return false;
+        updateLimit(0);
+        List.copyOf(runs.ofKeys()).forEach(this::request);
+        return true;
     }
 
     /** Whether handed-over messages are being paged, so that later ones must follow them. */

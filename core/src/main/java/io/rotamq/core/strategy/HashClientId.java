@@ -30,6 +30,11 @@ final class HashClientId extends PerPublisherStrategy {
     }
 
     @Override
+    public Rendezvous.Owners owners(Roster roster) {
+        return new Rendezvous.Owners(roster, message -> message.publisher().hash(), null);
+    }
+
+    @Override
     public boolean hasAffinity() {
         return true;
     }

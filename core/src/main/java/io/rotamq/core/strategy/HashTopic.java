@@ -17,6 +17,11 @@ final class HashTopic implements Strategy {
     }
 
     @Override
+    public Rendezvous.Owners owners(Roster roster) {
+        return new Rendezvous.Owners(roster, message -> Rendezvous.hash(message.topic()), null);
+    }
+
+    @Override
     public boolean hasAffinity() {
         return true;
     }

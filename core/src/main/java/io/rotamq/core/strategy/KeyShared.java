@@ -51,6 +51,11 @@ final class KeyShared implements Strategy {
     }
 
     @Override
+    public Rendezvous.Owners owners(Roster roster) {
+        return new Rendezvous.Owners(roster, message -> keys.of(message).hash(), keys);
+    }
+
+    @Override
     public void rosterChanges(Roster from, Roster to) {
         // The choice depends only on the roster.
     }

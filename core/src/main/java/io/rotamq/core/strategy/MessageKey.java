@@ -31,7 +31,10 @@ record MessageKey(RoutingKey rule, String text, long hash, boolean isTooLong)
     }
 
     boolean isAcceptedBy(Candidate member) {
-        KeyFilter wanted = member.keys();
+        return isAcceptedBy(member.keys());
+    }
+
+    boolean isAcceptedBy(KeyFilter wanted) {
         return isTooLong ? wanted.acceptsAllKeys() : wanted.matches(text);
     }
 }

@@ -2,6 +2,9 @@ package io.rotamq.core.strategy;
 
 import io.rotamq.core.strategy.DispatchAttempt.Answer;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,52 @@ public final class Rendezvous {
         Eligibility ALL = member -> true;
 
         boolean isEligible(Candidate member);
+    }
+
+    /**
+     * Which member owns each message, at one moment. Unlike a roster's, its answers stay the same
+     * when a member subscribes again. Immutable. Internal.
+     */
+    public static final class Owners {
+        private record Eligible(Candidate member, KeyFilter keys) {}
+
+        private final List<Eligible> eligible = new ArrayList<>();
+        private final ToLongFunction<Message> hashOf;
+        private final @Nullable RoutingKeys keys;
+
+        /**
+         * @param keys null if every member is eligible for every message
+         */
+        Owners(Roster roster, ToLongFunction<Message> hashOf, @Nullable RoutingKeys keys) {
+            this.hashOf = hashOf;
+            this.keys = keys;
+            for (int i = 0; i < roster.rotationSize(); i++) {
+                Candidate member = roster.inRotation(i);
+                if (keys == null || member.grant().qos() > 0) {
+                    eligible.add(new Eligible(member, member.keys()));
+                }
+            }
+        }
+
+        /** Null if no member is eligible. */
+        public @Nullable Candidate of(Message message) {
+            long hash = hashOf.applyAsLong(message);
+            Candidate heaviest = null;
+            long most = Long.MIN_VALUE;
+            for (Eligible each : eligible) {
+                long weight = weight(hash, each.member.hash());
+                if (weight > most && (keys == null || keys.of(message).isAcceptedBy(each.keys))) {
+                    heaviest = each.member;
+                    most = weight;
+                }
+            }
+            return heaviest;
+        }
+
+        /** Whether both have the same members, with the same key filters. */
+        public boolean hasSameMembers(Owners other) {
+            return eligible.equals(other.eligible);
+        }
     }
 
     /** The hash's owner, or its fallback, if that member takes the message; else null. */

@@ -28,6 +28,11 @@ public interface Strategy {
         return false;
     }
 
+    /** Which member owns each queue under that roster; null unless a hash decides it. */
+    default Rendezvous.@Nullable Owners owners(Roster roster) {
+        return null;
+    }
+
     /** The next or active member; null if that depends on the message. Any thread. */
     default @Nullable Candidate next(Roster roster) {
         return null;
