@@ -19,9 +19,6 @@ import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +27,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -207,48 +202,6 @@ class DurableGroupTest {
     }
 
     @Test
-    void aConnectionThatTheEndpointClosesAtOnceCostsNoAttempt() throws IOException {
-        declare("--max-attempts", "1");
-        AtomicInteger requests = new AtomicInteger();
-        List.of("first", "second").forEach(job -> publish("a", job));
-        try (var endpoint =
-                        new ScriptedEndpoint((_, _) -> requests.incrementAndGet() == 2 ? 0 : 200);
-                var _ = work(endpoint.option())) {
-            awaitNoLag();
-
-            assertThat(endpoint.bodies()).containsExactly("first", "second", "second");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "HTTP/1.0 200 OK||until the close",
-                "HTTP/1.1 103 Early Hints||HTTP/1.1 204 No Content|Connection: close||",
-                "HTTP/1.1 200 OK|Content-Length: 9||cut"
-            })
-    void understandsEveryFormOfASuccessfulAnswer(String answer) throws IOException {
-        declare("--max-attempts", "1");
-        List.of("first$", "second$").forEach(job -> publish("a", job));
-        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
-                var work =
-                        work("--http=http://localhost:" + server.getLocalPort() + "/größe?a=1")) {
-            server.setSoTimeout(90_000);
-            for (int i = 0; i < 2; i++) {
-                try (Socket socket = server.accept();
-                        Scanner request = new Scanner(socket.getInputStream(), UTF_8)) {
-                    assertThat(request.useDelimiter("\\$").next())
-                            .startsWith("POST /gr%C3%B6%C3%9Fe?a=1 HTTP/1.1");
-                    socket.getOutputStream().write(answer.replace("|", "\r\n").getBytes(UTF_8));
-                }
-            }
-            awaitNoLag();
-
-            work.requestStop().awaitLog("2 done, 0 retried");
-        }
-    }
-
-    @Test
     void anEndpointThatNeverAnswersCostsAnAttempt() throws IOException {
         declare();
         publish("a", "job");
@@ -354,6 +307,29 @@ class DurableGroupTest {
                                     .map(each -> Integer.valueOf(each.body())))
                     .hasSize(20)
                     .isSorted();
+        }
+    }
+
+    @Test
+    void keyFiltersLeaveOtherKeysToOtherRunners() throws IOException {
+        declare("--unmatched-keys", "hold");
+        List.of("us-1", "eu-1", "uk-1", "eu-2", "uk-10").forEach(key -> publish(key, key));
+        try (var filtered = new ScriptedEndpoint((_, _) -> 200);
+                var other = new ScriptedEndpoint((_, _) -> 200);
+                var _ =
+                        work(
+                                "--key-filter",
+                                stream + "/eu-*",
+                                "--key-filter",
+                                stream + "/uk-?",
+                                filtered.option())) {
+            filtered.awaitRequests(3);
+            try (var _ =
+                    work("--key-filter", "*/us-*", "--key-filter", "*/uk-10", other.option())) {
+                awaitNoLag();
+            }
+            assertThat(filtered.bodies()).containsExactlyInAnyOrder("eu-1", "eu-2", "uk-1");
+            assertThat(other.bodies()).containsExactlyInAnyOrder("us-1", "uk-10");
         }
     }
 

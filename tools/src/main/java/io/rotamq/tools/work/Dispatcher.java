@@ -3,7 +3,7 @@ package io.rotamq.tools.work;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
-import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.Execution;
 import io.rotamq.tools.work.handler.JobHandler;
 import io.rotamq.tools.work.handler.Outcome;
 import java.time.Duration;
@@ -56,20 +56,12 @@ final class Dispatcher {
         final long started = System.nanoTime();
         final long number = ++runsStarted;
         final boolean afterPause = status.pauseCause != null;
-        final Thread thread;
+        final Execution execution;
         @Nullable Future<?> deadline;
         boolean timedOut;
 
         Run(Delivery delivery) {
-            Job job = delivery.job();
-            thread =
-                    Thread.ofVirtual()
-                            .name("job")
-                            .unstarted(
-                                    () -> {
-                                        Outcome outcome = outcomeOf(job);
-                                        loop.execute(() -> returned(delivery, this, outcome));
-                                    });
+            execution = handler.start(delivery.job(), loop);
         }
     }
 
@@ -110,7 +102,7 @@ final class Dispatcher {
             if (run == null) {
                 release(delivery);
             } else if (handler.canStopJobs()) {
-                run.thread.interrupt();
+                run.execution.stop().run();
             }
         }
         startJobs();
@@ -120,7 +112,7 @@ final class Dispatcher {
     void abandonAll() {
         stopped = true;
         abandon(byKey.values().stream().flatMap(Deque::stream).toList());
-        running.values().forEach(run -> run.thread.interrupt());
+        running.values().forEach(run -> run.execution.stop().run());
     }
 
     /** Deliveries that are running or waiting. */
@@ -161,23 +153,23 @@ final class Dispatcher {
                     loop.schedule(
                             () -> {
                                 run.timedOut = true;
-                                run.thread.interrupt();
+                                run.execution.stop().run();
                             },
                             settings.timeout().toNanos(),
                             TimeUnit.NANOSECONDS);
         }
-        run.thread.start();
-    }
-
-    /** On the job's thread. */
-    private Outcome outcomeOf(Job job) {
-        try {
-            return handler.run(job);
-        } catch (InterruptedException e) {
-            return new Outcome.Retry("stopped", null);
-        } catch (RuntimeException e) { // The job would otherwise hold its key for ever.
-            return new Outcome.Retry(e.toString(), null);
-        }
+        run.execution
+                .outcome()
+                .whenCompleteAsync(
+                        // A failure of the handler must not leave the job holding its key for ever.
+                        (outcome, failure) ->
+                                returned(
+                                        delivery,
+                                        run,
+                                        failure == null
+                                                ? outcome
+                                                : new Outcome.Retry(failure.toString(), null)),
+                        loop);
     }
 
     private void returned(Delivery delivery, Run run, Outcome outcome) {

@@ -83,7 +83,8 @@ public final class WorkCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         Consumer<String> log = line -> Terminal.println(err, "rotamq: " + line);
         WorkStatus status = new WorkStatus(log);
-        try (JobHandler handler = handler()) {
+        try {
+            JobHandler handler = handler();
             WorkSettings settings = options.settings(filter);
             Duration interval = OptionValues.time("--status-interval", statusInterval);
             try (var _ = metrics == null ? null : new MetricsServer(metrics, status);

@@ -3,6 +3,7 @@ package io.rotamq.tools.work.handler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,11 @@ public final class CommandHandler implements JobHandler {
     }
 
     @Override
-    public Outcome run(Job job) throws InterruptedException {
+    public Execution start(Job job, EventLoop loop) {
+        return Execution.onThread(() -> run(job));
+    }
+
+    private Outcome run(Job job) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         for (String name : Job.METADATA) {
             String variable = "JOB_" + name.toUpperCase(Locale.ROOT).replace('-', '_');

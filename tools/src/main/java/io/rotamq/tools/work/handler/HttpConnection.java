@@ -32,9 +32,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 connection that carries one request at a time, for a caller that blocks. It is built
- * on Netty's codec because the JDK's client reuses connections that an HTTP/1.0 server is closing,
- * and does not tell whether a request that failed had a new connection.
+ * An HTTP/1.1 connection that carries one request at a time. It is built on Netty's codec because
+ * the JDK's client reuses connections that an HTTP/1.0 server is closing, and does not tell whether
+ * a request that failed had a new connection.
  */
 final class HttpConnection {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
@@ -55,7 +55,7 @@ final class HttpConnection {
         this.reader = reader;
     }
 
-    /** Returns after the TLS handshake, if there is one. */
+    /** Blocks, so it is not for the event loop. Returns after the TLS handshake, if any. */
     static HttpConnection open(EventLoopGroup loop, BrokerAddress address, @Nullable SslContext tls)
             throws IOException, InterruptedException {
         InetAddress[] hosts = InetAddress.getAllByName(address.host());
@@ -117,26 +117,15 @@ final class HttpConnection {
         }
     }
 
-    /** Throws IOException if the connection ends before the status. An interrupt closes it. */
-    Answer send(FullHttpRequest request) throws IOException, InterruptedException {
+    /** On the event loop. Fails with IOException if the connection ends before the status. */
+    CompletableFuture<Answer> send(FullHttpRequest request) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        channel.eventLoop()
-                .execute(
-                        () -> {
-                            reader.pending = answer;
-                            channel.writeAndFlush(request);
-                            if (!channel.isActive()) {
-                                reader.end(channel, "the connection was closed");
-                            }
-                        });
-        try {
-            return answer.get();
-        } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
-        } catch (InterruptedException e) {
-            channel.close();
-            throw e;
+        reader.pending = answer;
+        channel.writeAndFlush(request);
+        if (!channel.isActive()) {
+            reader.end(channel, "the connection was closed");
         }
+        return answer;
     }
 
     boolean isOpen() {
@@ -151,7 +140,7 @@ final class HttpConnection {
     private static final class Reader extends SimpleChannelInboundHandler<HttpObject> {
         final CompletableFuture<Boolean> ready = new CompletableFuture<>();
         @Nullable CompletableFuture<Answer> pending;
-        volatile boolean reusable = true;
+        boolean reusable = true;
 
         private final byte[] body = new byte[QUOTED_BYTES];
         private int bodyLength;

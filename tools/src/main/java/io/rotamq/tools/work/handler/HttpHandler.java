@@ -3,9 +3,7 @@ package io.rotamq.tools.work.handler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -23,15 +21,20 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Internal. POSTs each job to a URL, and maps the status of the answer to an outcome. */
+/**
+ * Internal. POSTs each job to a URL, and maps the status of the answer to an outcome. Requests
+ * share the event loop with the connection to the broker, because a change of thread costs more
+ * than a request. Only connecting and reading the header file, which block, happen elsewhere.
+ */
 public final class HttpHandler implements JobHandler {
     private static final Duration STALE_CONNECTION_TIME = Duration.ofSeconds(1);
 
@@ -47,8 +50,7 @@ public final class HttpHandler implements JobHandler {
     private final BrokerAddress address;
     private final RequestHeaders headers;
     private final @Nullable SslContext tls;
-    private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
-    private final EventLoopGroup loop;
+    private final Deque<Idle> idle = new ArrayDeque<>();
 
     private record Idle(HttpConnection connection, long since) {}
 
@@ -73,45 +75,13 @@ public final class HttpHandler implements JobHandler {
         OptionValues.require(secure || caFile == null, "--http-ca-file needs an https URL");
         this.headers = headers;
         tls = secure ? tlsContext(caFile) : null;
-        loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     }
 
     @Override
-    public Outcome run(Job job) throws InterruptedException {
-        Outcome noAnswer = null;
-        HttpConnection reused = idleConnection();
-        if (reused != null) {
-            long start = System.nanoTime();
-            try {
-                return send(reused, job);
-            } catch (IOException e) {
-                noAnswer = noAnswer(e);
-            }
-            // After a quick failure, the server was probably closing the idle connection.
-            if (System.nanoTime() - start > STALE_CONNECTION_TIME.toNanos()) {
-                return noAnswer;
-            }
-        }
-        HttpConnection fresh;
-        try {
-            fresh = HttpConnection.open(loop, address, tls);
-        } catch (IOException e) {
-            // A job that may have crashed the server must lose an attempt.
-            return noAnswer != null
-                    ? noAnswer
-                    : new Outcome.Unavailable(
-                            "cannot connect to "
-                                    + authority
-                                    + ": "
-                                    + (e instanceof UnknownHostException
-                                            ? "unknown host"
-                                            : Connection.describe(e)));
-        }
-        try {
-            return send(fresh, job);
-        } catch (IOException e) {
-            return noAnswer(e);
-        }
+    public Execution start(Job job, EventLoop loop) {
+        Call call = new Call(job, loop);
+        call.guarded(call::begin);
+        return new Execution(call.outcome, call::stop);
     }
 
     @Override
@@ -119,9 +89,107 @@ public final class HttpHandler implements JobHandler {
         return false;
     }
 
-    @Override
-    public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    /** One job's request, with the connection that it needs. Used on the event loop only. */
+    private final class Call {
+        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        private final Job job;
+        private final EventLoop loop;
+
+        /** Ends what the call is waiting for. */
+        private Runnable cancel = () -> {};
+
+        Call(Job job, EventLoop loop) {
+            this.job = job;
+            this.loop = loop;
+        }
+
+        void begin() {
+            HttpConnection reused = idleConnection();
+            if (reused == null) {
+                connect(null);
+                return;
+            }
+            long start = System.nanoTime();
+            send(
+                    reused,
+                    noAnswer -> {
+                        // After a quick failure, the server was probably closing the idle
+                        // connection.
+                        if (System.nanoTime() - start > STALE_CONNECTION_TIME.toNanos()) {
+                            outcome.complete(noAnswer);
+                        } else {
+                            connect(noAnswer);
+                        }
+                    });
+        }
+
+        void stop() {
+            if (outcome.complete(Execution.STOPPED)) {
+                cancel.run();
+            }
+        }
+
+        void guarded(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                outcome.completeExceptionally(e);
+            }
+        }
+
+        private void connect(@Nullable Outcome noAnswer) {
+            Runnable blocking =
+                    () -> {
+                        try {
+                            HttpConnection fresh = HttpConnection.open(loop, address, tls);
+                            loop.execute(() -> guarded(() -> send(fresh, outcome::complete)));
+                        } catch (IOException e) {
+                            // A job that may have crashed the server must lose an attempt.
+                            outcome.complete(noAnswer != null ? noAnswer : unreachable(e));
+                        } catch (InterruptedException e) {
+                            outcome.complete(Execution.STOPPED);
+                        }
+                    };
+            cancel = Thread.startVirtualThread(() -> guarded(blocking))::interrupt;
+        }
+
+        private void send(HttpConnection connection, Consumer<Outcome> onNoAnswer) {
+            if (outcome.isDone()) {
+                connection.close();
+                return;
+            }
+            cancel = connection::close;
+            // In a later task, so that bytes that follow the answer cannot pass for the next one.
+            connection
+                    .send(request(job))
+                    .whenCompleteAsync(
+                            (answer, failure) ->
+                                    guarded(
+                                            () -> {
+                                                if (outcome.isDone()) {
+                                                    return;
+                                                }
+                                                if (failure == null) {
+                                                    answered(connection, answer);
+                                                } else {
+                                                    onNoAnswer.accept(noAnswer(failure));
+                                                }
+                                            }),
+                            loop);
+        }
+
+        private void answered(HttpConnection connection, HttpConnection.Answer answer) {
+            cancel = () -> {};
+            if (connection.isOpen()) {
+                idle.push(new Idle(connection, System.nanoTime()));
+            }
+            int status = answer.status();
+            if (status == 401 || status == 403 || status == 407) {
+                Thread.startVirtualThread(() -> guarded(() -> outcome.complete(refused(status))));
+            } else {
+                outcome.complete(status / 100 == 2 ? new Outcome.Done() : failure(answer));
+            }
+        }
     }
 
     private @Nullable HttpConnection idleConnection() {
@@ -133,15 +201,6 @@ public final class HttpHandler implements JobHandler {
             latest.connection().close();
         }
         return null;
-    }
-
-    private Outcome send(HttpConnection connection, Job job)
-            throws IOException, InterruptedException {
-        HttpConnection.Answer answer = connection.send(request(job));
-        if (connection.isOpen()) {
-            idle.push(new Idle(connection, System.nanoTime()));
-        }
-        return answer.status() / 100 == 2 ? new Outcome.Done() : failure(answer);
     }
 
     private FullHttpRequest request(Job job) {
@@ -167,21 +226,31 @@ public final class HttpHandler implements JobHandler {
         return request;
     }
 
-    private Outcome failure(HttpConnection.Answer answer) {
+    private Outcome refused(int status) {
+        try {
+            headers.reload();
+            return new Outcome.Unavailable("the endpoint refuses the credentials: HTTP " + status);
+        } catch (IllegalArgumentException e) {
+            return new Outcome.Unavailable("HTTP " + status + ", and " + e.getMessage());
+        }
+    }
+
+    private Outcome unreachable(IOException failure) {
+        return new Outcome.Unavailable(
+                "cannot connect to "
+                        + authority
+                        + ": "
+                        + (failure instanceof UnknownHostException
+                                ? "unknown host"
+                                : Connection.describe(failure)));
+    }
+
+    private static Outcome failure(HttpConnection.Answer answer) {
         int status = answer.status();
         String cause =
                 ("HTTP " + status + " " + answer.body())
                         .replaceAll("[\\s\\p{Cc}\\p{Cf}]+", " ")
                         .strip();
-        if (status == 401 || status == 403 || status == 407) {
-            try {
-                headers.reload();
-                return new Outcome.Unavailable(
-                        "the endpoint refuses the credentials: HTTP " + status);
-            } catch (IllegalArgumentException e) {
-                return new Outcome.Unavailable("HTTP " + status + ", and " + e.getMessage());
-            }
-        }
         if (status < 400) {
             return new Outcome.Unavailable(
                     "the endpoint redirects: HTTP " + status + "; give --http the final URL");
@@ -192,7 +261,7 @@ public final class HttpHandler implements JobHandler {
         return new Outcome.Dead(cause);
     }
 
-    private static Outcome noAnswer(IOException failure) {
+    private static Outcome noAnswer(Throwable failure) {
         return new Outcome.Retry("no answer: " + Connection.describe(failure), null);
     }
 

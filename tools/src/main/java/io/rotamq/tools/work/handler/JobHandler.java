@@ -1,13 +1,12 @@
 package io.rotamq.tools.work.handler;
 
-/** Internal. Processes jobs, several at once on different threads. */
-public interface JobHandler extends AutoCloseable {
-    /** Runs a job to its end. An interrupt gives the job up. */
-    Outcome run(Job job) throws InterruptedException;
+import io.netty.channel.EventLoop;
 
-    /** Whether an interrupt ends the work itself, and not only the wait for it. */
+/** Internal. Processes jobs, several at once. */
+public interface JobHandler {
+    /** Starts a job without blocking. It is called on the event loop, always the same one. */
+    Execution start(Job job, EventLoop loop);
+
+    /** Whether a stop ends the work itself, and not only the wait for it. */
     boolean canStopJobs();
-
-    @Override
-    default void close() {}
 }
