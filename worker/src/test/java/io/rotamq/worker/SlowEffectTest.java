@@ -17,6 +17,7 @@ import io.rotamq.worker.testkit.CapturedLog;
 import io.rotamq.worker.testkit.FakeConnection;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -26,10 +27,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One device's slow effect on PostgreSQL. Device S is slow. */
+/** One device's slow effect, on PostgreSQL unless a test says otherwise. Device S is slow. */
 class SlowEffectTest {
     private static final List<String> OTHERS = List.of("A1", "B1", "C1", "T1", "U1");
 
@@ -57,6 +59,7 @@ class SlowEffectTest {
     }
 
     private void start(Duration lease, Effect<Event, JdbcTransaction> slow) {
+
         store = JdbcStore.open(url, JdbcOptions.DEFAULT.withLease(lease));
         worker =
                 broker.worker("durable")
@@ -149,5 +152,70 @@ class SlowEffectTest {
         assertThat(worker.count(WorkerCounter.HANDLER_FAILURES)).isEqualTo(2);
         assertThat(log.lines)
                 .anyMatch(line -> line.contains("attempt 1 of 2: the effect of S/0/1"));
+    }
+
+    @Test
+    void withoutExplicitSettlementOthersAreAppliedAndOnlyLaterAcknowledgementsWait()
+            throws Exception {
+        broker.offersSettlement = false;
+        start(Duration.ofMinutes(5), (event, tx) -> unblock.await());
+        deliverTogether();
+
+        eventually(() -> assertThat(effects()).isEqualTo(OTHERS));
+        eventually(() -> assertThat(broker.sent).endsWith("PUBACK C1"));
+        unblock.countDown();
+        eventually(() -> assertThat(broker.sent).endsWith("PUBACK S1", "PUBACK T1", "PUBACK U1"));
+    }
+
+    @Test
+    void onSqliteOthersWaitForTheLockAndLoseNoAttempt(@TempDir Path directory) throws Exception {
+        useSqlite(directory);
+        start(
+                Duration.ofMillis(200),
+                (event, tx) -> {
+                    occupied.release();
+                    unblock.await();
+                });
+        broker.deliver("S1");
+        occupied.acquire();
+        broker.deliver("A1");
+
+        eventually(
+                () ->
+                        assertThat(log.lines)
+                                .anyMatch(line -> line.contains("S/0/1 has run for 2 s"))
+                                .anyMatch(
+                                        line -> line.contains("another transaction holds a lock")));
+        unblock.countDown();
+        eventually(() -> assertThat(broker.sent).contains("done S1", "done A1"));
+        assertThat(effects()).containsExactly("A1", "S1");
+        assertThat(worker.count(WorkerCounter.HANDLER_FAILURES)).isZero();
+        assertThat(log.lines).noneMatch(line -> line.contains("the database failed"));
+    }
+
+    @Test
+    void onSqliteASlowPreparationDelaysNoOtherDevice(@TempDir Path directory) throws Exception {
+        useSqlite(directory);
+        store = JdbcStore.open(url);
+        Gate<JdbcTransaction> gate =
+                Gate.ordered(store, Bootstrap.startAt(1))
+                        .build(
+                                event -> {
+                                    if (event.device().equals("S")) {
+                                        unblock.await();
+                                    }
+                                    return event.text();
+                                },
+                                (text, tx) -> tx.update("INSERT INTO effect VALUES (?)", text));
+        worker = broker.worker("durable").prepareThreads(2).start(gate);
+        broker.deliver("S1");
+        OTHERS.forEach(broker::deliver);
+
+        awaitOthersThenTheSlowDevice(unblock::countDown);
+    }
+
+    private void useSqlite(Path directory) throws Exception {
+        url = "jdbc:sqlite:" + directory.resolve("worker.db");
+        Fixtures.execute(url, "CREATE TABLE effect (record TEXT)");
     }
 }

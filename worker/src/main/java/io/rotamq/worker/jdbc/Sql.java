@@ -19,6 +19,9 @@ final class Sql {
     /** PostgreSQL's SQLSTATE for a lock wait that timed out. */
     static final String LOCK_TIMEOUT = "55P03";
 
+    /** SQLite's error code for the same. PostgreSQL's driver sets no error codes. */
+    private static final int SQLITE_BUSY = 5;
+
     private final Connection connection;
     private final String prefix;
     private @Nullable SQLException lastFailure;
@@ -102,7 +105,7 @@ final class Sql {
 
     static StoreException failure(SQLException e) {
         String cause =
-                LOCK_TIMEOUT.equals(e.getSQLState())
+                LOCK_TIMEOUT.equals(e.getSQLState()) || e.getErrorCode() == SQLITE_BUSY
                         ? "another transaction holds a lock: "
                         : "the database failed: ";
         return new StoreException(cause + Printable.of(e), e);

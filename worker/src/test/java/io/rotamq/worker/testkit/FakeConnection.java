@@ -19,6 +19,9 @@ public final class FakeConnection implements MqttConnection {
     /** What the worker has sent, such as "PUBACK A1" and "done A1". */
     public final List<String> sent = new CopyOnWriteArrayList<>();
 
+    /** False for another broker. */
+    public volatile boolean offersSettlement = true;
+
     private volatile Connector.Listener listener;
 
     public WorkerBuilder worker(String shareName) {
@@ -66,7 +69,7 @@ public final class FakeConnection implements MqttConnection {
 
     @Override
     public List<Map.Entry<String, String>> connAckProperties() {
-        return List.of(Map.entry("rotamq-settle", "explicit"));
+        return offersSettlement ? List.of(Map.entry("rotamq-settle", "explicit")) : List.of();
     }
 
     @Override
