@@ -8,20 +8,29 @@ public final class TokenBucket {
     /** Timers are coarse; a smaller bucket would overflow during a wait, and lower the rate. */
     private static final long MIN_BURST_MILLIS = 250;
 
-    private final double millisPerToken;
-    private final long burstMillis;
+    private final double tokensPerMilli;
+    private final double capacity;
 
-    /** When the bucket is full again. */
-    private double fullAt = Double.NEGATIVE_INFINITY;
+    /** Negative while in debt. */
+    private double available;
+
+    private long refilledAt = Long.MIN_VALUE;
 
     public TokenBucket(Rate rate) {
-        this.millisPerToken = (double) rate.periodMillis() / rate.amount();
-        this.burstMillis = Math.max(MIN_BURST_MILLIS, rate.periodMillis());
+        tokensPerMilli = (double) rate.amount() / rate.periodMillis();
+        capacity = Math.max((double) rate.amount(), tokensPerMilli * MIN_BURST_MILLIS);
+        available = capacity;
     }
 
     /** Takes tokens at a time in milliseconds, and returns how long to wait before taking more. */
     public long take(long tokens, long now) {
-        fullAt = Math.max(fullAt, (double) now) + tokens * millisPerToken;
-        return (long) Math.max(0, fullAt - now - burstMillis);
+        // The packets of one read have one time, so all but the first only subtract.
+        if (now > refilledAt) {
+            available =
+                    Math.min(capacity, available + ((double) now - refilledAt) * tokensPerMilli);
+            refilledAt = now;
+        }
+        available -= tokens;
+        return available >= 0 ? 0 : (long) (-available / tokensPerMilli);
     }
 }

@@ -43,13 +43,18 @@ final class PublishRateLimiter {
 
     /** Counts a publish; true if reading must pause until {@code resume} runs. */
     boolean exceeds(Publish publish) {
-
         long now = loop.now();
         long forMessages = messages == null ? 0 : messages.take(1, now);
         long forBytes = bytes == null ? 0 : bytes.take(size(publish), now);
         if (forMessages == 0 && forBytes == 0) {
             return false;
         }
+        pause(now, forMessages, forBytes);
+        return true;
+    }
+
+    /** Apart from {@link #exceeds}, which stays small enough to be inlined. */
+    private void pause(long now, long forMessages, long forBytes) {
         cancel();
         resumesAt = now + Math.max(forMessages, forBytes);
         loop.meter().count(Counter.RATE_LIMIT_PAUSES);
@@ -65,7 +70,6 @@ final class PublishRateLimiter {
                         SLOWED,
                         identity,
                         forMessages >= forBytes ? "over its message rate" : "over its byte rate");
-        return true;
     }
 
     private static long size(Publish publish) {
