@@ -2,6 +2,8 @@ package io.rotamq.bench.table;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.PairedRuns;
+import io.rotamq.bench.measure.PairedRuns.Side;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
@@ -13,54 +15,77 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** The cost of rate limits, and of logins through an HTTP service. */
 final class AccessTables {
+    private static final String MESSAGE_RATE = "100000000/s";
+    private static final String BYTE_RATE = "100GiB/s";
     private static final Duration HOOK_DELAY = Duration.ofMillis(50);
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(2);
 
     private AccessTables() {}
 
-    /** Two brokers take turns; the limits of one are so high that no client is slowed. */
+    /**
+     * The limits are so high that no client is slowed. Messages go through one broker, from a user
+     * with limits and from one without, because two JVMs of one build differ by more than limits
+     * cost. The limit on connections applies to a whole node, so connects need two.
+     */
     static void limits(Harness harness) throws IOException {
-        Node off = harness.rotamq();
-        Node on =
-                harness.rotamq(
-                        "limits.rate.messages=100000000/s",
-                        "limits.rate.bytes=100GiB/s",
-                        "limits.rate.connections=1000000/s");
         harness.header(
                 "Load",
-                "Per second, off",
-                "Per second, on",
-                "CPU µs, off",
-                "CPU µs, on",
-                "CPU change %");
-        for (String load :
-                List.of(
-                        "share --qos 0",
-                        "share --qos 1",
-                        "conn --connections " + harness.scaled(5_000))) {
-            harness.warmUp(off, load);
-            harness.warmUp(on, load);
-            List<Sample> without = new ArrayList<>();
-            List<Sample> with = new ArrayList<>();
-            for (int run = 0; run < harness.runs(); run++) {
-                without.add(harness.sample(off, load));
-                with.add(harness.sample(on, load));
+                "Compared",
+                "CPU µs, first",
+                "CPU µs, second",
+                "Change, %",
+                "95 % interval");
+        List<String> levels =
+                Stream.of("0", "1").filter(qos -> harness.wants("QoS " + qos)).toList();
+        if (!levels.isEmpty()) {
+            Node node =
+                    harness.rotamq(
+                            "limits.rate.users=[{user: limited, messages: %s, bytes: %s}]"
+                                    .formatted(MESSAGE_RATE, BYTE_RATE));
+            for (String qos : levels) {
+                String load =
+                        "share --qos %s --warmup 0 --duration %sms --username "
+                                .formatted(qos, PairedRuns.RUN_MILLIS);
+                PairedRuns.compare(
+                        harness,
+                        "QoS " + qos,
+                        "limits off, on",
+                        new Side(node, load + "exempt"),
+                        new Side(node, load + "limited"));
             }
-            harness.row(
-                    load,
-                    Sample.median(without, Sample::rate),
-                    Sample.median(with, Sample::rate),
-                    Sample.median(without, Sample::cpu),
-                    Sample.median(with, Sample::cpu),
-                    String.format(Locale.ROOT, "%+.1f", Sample.cpuChange(without, with)));
+            node.kill();
         }
+        if (harness.wants("Connects")) {
+            Node on =
+                    harness.rotamq(
+                            "limits.rate.messages=" + MESSAGE_RATE,
+                            "limits.rate.bytes=" + BYTE_RATE,
+                            "limits.rate.connections=1000000/s");
+            compareConnects(harness, "limits off, on", harness.rotamq(), on);
+        }
+        if (harness.builds().size() > 1 && harness.wants("Baseline")) {
+            compareConnects(
+                    harness,
+                    "baseline, limits off",
+                    harness.builds().getLast().node(),
+                    harness.rotamq());
+        }
+    }
+
+    private static void compareConnects(Harness harness, String compared, Node first, Node second)
+            throws IOException {
+        String load = "conn --hold 0 --connections " + harness.scaled(2_000);
+        PairedRuns.compare(
+                harness, "Connects", compared, new Side(first, load), new Side(second, load));
+        first.kill();
+        second.kill();
     }
 
     /** A fleet logs in while two connected clients time their messages. The first run is cold. */
