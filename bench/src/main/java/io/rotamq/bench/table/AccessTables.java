@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +47,12 @@ final class AccessTables {
         List<String> levels =
                 Stream.of("0", "1").filter(qos -> harness.wants("QoS " + qos)).toList();
         if (!levels.isEmpty()) {
-            Node node =
-                    harness.rotamq(
-                            "limits.rate.users=[{user: limited, messages: %s, bytes: %s}]"
+            Path file =
+                    Files.writeString(
+                            harness.directory().resolve("limits.yaml"),
+                            "limits.rate.users: [{user: limited, messages: %s, bytes: %s}]\n"
                                     .formatted(MESSAGE_RATE, BYTE_RATE));
+            Node node = harness.rotamq("--config=" + file);
             for (String qos : levels) {
                 String load =
                         "share --qos %s --warmup 0 --duration %sms --username "
