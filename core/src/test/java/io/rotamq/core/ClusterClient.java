@@ -194,12 +194,21 @@ public final class ClusterClient implements Connection {
                 answers.add(name("PUBREC", pid, code));
                 complete(new Pubrel(pid, ReasonCode.SUCCESS, Details.NONE));
             }
-            case Pubrel(var pid, var _, var _) ->
-                    complete(new Pubcomp(pid, ReasonCode.SUCCESS, Details.NONE));
+            case Pubrel(var pid, var _, var _) -> release(pid);
             case Suback suback -> answers.add("SUBACK " + suback.reasonCodes().getFirst().code());
             case Connack answer -> connack = answer;
             case Unsuback _ -> answers.add("UNSUBACK");
             default -> {}
+        }
+    }
+
+    /** A stuck client has resends, and no real one answers while the broker prepares those. */
+    private void release(int packetId) {
+        Packet pubcomp = new Pubcomp(packetId, ReasonCode.SUCCESS, Details.NONE);
+        if (stuck) {
+            node.shard(shard()).execute(() -> complete(pubcomp));
+        } else {
+            complete(pubcomp);
         }
     }
 

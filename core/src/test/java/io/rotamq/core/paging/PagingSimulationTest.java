@@ -3,6 +3,8 @@ package io.rotamq.core.paging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker;
+import io.rotamq.core.NodeInternals;
+
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -10,6 +12,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,13 +22,14 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
  * A subscriber and a group fall far behind a publisher, while shards and store work in any order
- * and the process crashes. Every acknowledged message must arrive once, and in the order of its
- * key. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
+ * and the process crashes. Every acknowledged message must arrive once, and in order: for the
+ * group, that of its key. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
  */
 class PagingSimulationTest {
     private static final int FIRST = Integer.getInteger("sim.first", 1);
@@ -64,9 +68,17 @@ class PagingSimulationTest {
         private final List<String> topics = new ArrayList<>();
         private long paged;
 
+        /** Whether the sender waits for the subscriber, so that paging often begins and ends. */
+private final boolean catchesUp;
+
+        private boolean wasPaging;
+        private int crashAt = -1;
+
         Run(int seed) {
             random = new Random(seed);
-            int resident = 2 + random.nextInt(12);
+            catchesUp = seed % 2 != 0;
+            // With pages much shorter than the head may be, paging can end while there is a tail.
+int resident = (catchesUp ? 8 : 2) + random.nextInt(12);
             CoreSettings usual = CoreSettings.defaults(2);
             CoreSettings.Limits limits =
                     new CoreSettings.Limits(
@@ -91,7 +103,7 @@ class PagingSimulationTest {
                             .with(
                                     new CoreSettings.Paging(
                                             1L << 30,
-                                            100 + random.nextInt(900),
+                                            100 + random.nextInt(catchesUp ? 300 : 900),
                                             resident,
                                             false,
                                             false));
@@ -111,7 +123,9 @@ class PagingSimulationTest {
             int reading = 0;
             for (int step = 0; step < STEPS; step++) {
                 reading = step % 500 == 0 ? random.nextInt(100) : reading;
-                step(reading);
+                
+                step(step < crashAt ? 0 : reading);
+                crashSoonAfterPagesRunOut(step);
             }
             boolean active = true;
             while (active) {
@@ -144,7 +158,9 @@ class PagingSimulationTest {
                 broker.store().step();
             } else if (choice < 700) {
                 sender.handleNext();
-                sender.publishNext();
+                if (!catchesUp || (subscriberPaged() <= 2 && random.nextInt(3) == 0)) {
+                    sender.publishNext();
+                }
             } else if (choice < 990 && random.nextInt(100) < reading) {
                 clients.get(1 + random.nextInt(2)).handleNext();
             } else if (choice >= 990 && choice < 993) {
@@ -155,10 +171,35 @@ class PagingSimulationTest {
             } else if (choice >= 995 && choice < 997) {
                 broker.pass(1_000);
             } else if (choice >= 997) {
-                paged += checkCounters();
-                broker.crash(settings);
-                clients.forEach(Client::connect);
+                crash();
             }
+        }
+
+        /**
+         * The records that the end of paging leaves are soon delivered, so receivers pause first.
+         */
+        private void crashSoonAfterPagesRunOut(int step) {
+            boolean paging = subscriberPaged() > 0;
+            if (wasPaging && !paging && step > crashAt && random.nextBoolean()) {
+                crashAt = step + random.nextInt(60);
+            }
+            wasPaging = paging;
+            if (step == crashAt) {
+                crash();
+            }
+        }
+
+        private long subscriberPaged() {
+            return Stream.of(0, 1)
+                    .map(shard -> NodeInternals.lifecycle(broker.shard(shard)).find("subscriber"))
+                    .filter(Objects::nonNull)
+                    .mapToLong(entry -> entry.session().paged().messages()).sum();
+        }
+
+        private void crash() {
+            paged += checkCounters();
+            broker.crash(settings);
+            clients.forEach(Client::connect);
         }
 
         private abstract class Client {
@@ -274,8 +315,11 @@ class PagingSimulationTest {
                 missing.removeAll(Set.copyOf(numbers));
                 assertThat(missing).as("%s misses", id).isEmpty();
                 assertThat(numbers).as(id).doesNotHaveDuplicates();
+                boolean byKey = id.equals("worker");
                 numbers.stream()
-                        .collect(Collectors.groupingBy(number -> topics.get(number - 1)))
+                        .collect(
+                                Collectors.groupingBy(
+                                        number -> byKey ? topics.get(number - 1) : "all"))
                         .forEach(
                                 (topic, ofKey) ->
                                         assertThat(ofKey).as("%s, %s", id, topic).isSorted());
