@@ -1,126 +1,210 @@
 package io.rotamq.bench.table;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.DoubleSummaryStatistics;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Queues far larger than a heap of 256 MiB: filling, restart, draining and adoption. */
+/**
+ * Queues far larger than a heap of 256 MiB: filling, restart, draining and adoption. A group gets
+ * every message, and a paused subscriber a tenth of them. They are filled once; the other figures
+ * start from copies of the data directory, taken at a tenth and at the end. The rows ending in
+ * "-small" have a million messages, and run only if none ending in "-large" is selected.
+ */
 final class PagingTable implements Table {
-    private static final String HEAP = "256m";
-    private static final String GROUP = "$share/g/t/#";
     private static final int PARTS = 10;
+    private static final int TOPICS = 1_000;
     private static final int EXPIRY = 86_400;
+    private static final Duration REPLICATION_LIMIT = Duration.ofMinutes(15);
+
+    /** A data directory as a SIGKILL would leave it, and the heap in use at that time. */
+    private record Image(int messages, Path data, double heapMebibytes) {}
 
     @Override
     public void measure(Harness harness) throws IOException {
+        Build build = harness.build().withHeap("256m");
+        boolean large =
+                Stream.of("drain", "restart", "adoption")
+                        .anyMatch(row -> harness.wants(row + "-large"));
+        String size = large ? "-large" : "-small";
+        int part = harness.scaled(large ? 1_000_000 : 100_000);
         harness.header(
-                "Backlog",
-                "Fill, slowest tenth, /s",
-                "Fill, fastest, /s",
-                "Heap, MiB",
-                "Restart, s",
-                "Drain, slowest tenth, /s",
-                "Drain, fastest, /s");
-        if (harness.wants("backlog-small")) {
-            backlog(harness, harness.scaled(1_000_000));
+                Stream.concat(
+                                Stream.of("Messages/s by tenth of " + part * PARTS),
+                                IntStream.rangeClosed(1, PARTS).mapToObj(Integer::toString))
+                        .toArray(String[]::new));
+        List<Image> images = fill(harness, build.node(), part);
+        if (harness.wants("drain" + size)) {
+            drain(harness, prepare(build, "drain", images.getLast(), List.of()).start(), part);
         }
-        if (harness.wants("backlog-large")) {
-            backlog(harness, harness.scaled(10_000_000));
-        }
-        harness.header(
-                "Queued on the dead node", "First message to a subscriber, s", "To a worker, s");
-        if (harness.wants("adoption-small")) {
-            adoption(harness, harness.scaled(100_000));
-        }
-        if (harness.wants("adoption-large")) {
-            adoption(harness, harness.scaled(1_000_000));
-        }
-    }
-
-    private static void backlog(Harness harness, int messages) throws IOException {
-        Node node = harness.build().withHeap(HEAP).node();
-        Probe.createSessions(node.address(), 1, _ -> "worker", _ -> GROUP);
-        DoubleSummaryStatistics fill = fill(harness, node, messages);
-        double heap = node.jvm().liveBytes() / (double) (1 << 20);
-
-        node.kill();
-        long start = System.nanoTime();
-        node.start();
-        double restart = Wait.secondsSince(start);
-
-        DoubleSummaryStatistics drain = new DoubleSummaryStatistics();
-        try (Probe worker = Probe.connect(node.address(), "worker", EXPIRY)) {
-            for (int part = 1; part <= PARTS; part++) {
-                start = System.nanoTime();
-                for (int i = 0; i < messages / PARTS; i++) {
-                    expectMessage(worker);
-                }
-                drain.accept((double) messages / PARTS / Wait.secondsSince(start));
-                harness.progress("drained " + part + " of " + PARTS + " parts");
+        if (harness.wants("restart" + size)) {
+            harness.header("Backlog", "Heap, MiB", "Restart, s");
+            for (Image image : images) {
+                harness.row(
+                        image.messages(), image.heapMebibytes(), restart(harness, build, image));
             }
         }
-        harness.row(
-                messages,
-                fill.getMin(),
-                fill.getMax(),
-                heap,
-                restart,
-                drain.getMin(),
-                drain.getMax());
-        node.kill();
+        if (harness.wants("adoption" + size)) {
+            harness.header(
+                    "Backlog on the dead node",
+                    "First message to a subscriber, s",
+                    "To a worker, s");
+            for (Image image : images) {
+                adopt(harness, cluster(harness, build, image), image);
+            }
+        }
     }
 
-    /** Returns the rates of the parts, in messages per second. */
-    private static DoubleSummaryStatistics fill(Harness harness, Node node, int messages)
+    private static List<Image> fill(Harness harness, Node node, int part) throws IOException {
+        String load = "share --publishers 10 --topics " + TOPICS + " --messages " + part;
+        List<Object> rates = new ArrayList<>(List.of("Fill"));
+        List<Image> images = new ArrayList<>();
+        Probe.createSessions(node.address(), 1, _ -> "worker", _ -> "$share/g/t/#");
+        try (Probe paused = Probe.connect(node.address(), "subscriber", EXPIRY)) {
+            paused.subscribe(IntStream.range(0, TOPICS / 10).mapToObj(i -> "t/" + i).toList());
+            for (int done = 1; done <= PARTS; done++) {
+                long start = System.nanoTime();
+                harness.verify(node, load, harness.run(node, load, new RunListener() {}));
+                rates.add(rate(harness, "filled", done, part, start));
+                if (done == 1 || done == PARTS) {
+                    images.add(image(harness, node, done * part));
+                }
+            }
+        }
+        harness.row(rates.toArray());
+        node.wipe();
+        return images;
+    }
+
+    private static double rate(Harness harness, String verb, int done, int part, long start) {
+        double rate = part / Wait.secondsSince(start);
+        harness.progress("%s %d of %d parts, at %.0f/s".formatted(verb, done, PARTS, rate));
+        return rate;
+    }
+
+    private static Image image(Harness harness, Node node, int messages) throws IOException {
+        Path data = Files.createTempDirectory(harness.directory(), "image-");
+        node.process().signal("STOP");
+        copy(node.data(), data);
+        node.process().signal("CONT");
+        return new Image(messages, data, node.jvm().liveBytes() / (double) (1 << 20));
+    }
+
+    /** Table files never change, so they are linked. */
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> tree = Files.walk(from)) {
+            for (Path file : tree.toList()) {
+                Path target = to.resolve(from.relativize(file));
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(target);
+                } else if (file.toString().endsWith(".sst")) {
+                    Files.createLink(target, file);
+                } else if (Files.isRegularFile(file)) {
+                    Files.copy(file, target);
+                }
+            }
+        }
+    }
+
+    private static Node prepare(Build build, String name, Image image, List<String> settings)
             throws IOException {
-        String load = "share --publishers 10 --topics 1000 --messages " + messages / PARTS;
-        DoubleSummaryStatistics rates = new DoubleSummaryStatistics();
-        for (int part = 1; part <= PARTS; part++) {
-            long start = System.nanoTime();
-            harness.verify(node, load, harness.run(node, load, new RunListener() {}));
-            rates.accept((double) messages / PARTS / Wait.secondsSince(start));
-            harness.progress("filled " + part + " of " + PARTS + " parts");
-        }
-        return rates;
+        Node node = build.prepare(name, settings);
+        copy(image.data(), node.data());
+        return node;
     }
 
-    private static void adoption(Harness harness, int messages) throws IOException {
-        Cluster cluster = harness.build().withHeap(HEAP).cluster("cluster.replicas=3");
-        Node victim = cluster.nodes().getLast();
-        Node survivor = cluster.nodes().getFirst();
-        cluster.awaitSettled();
-        Probe.createSessions(victim.address(), 1, _ -> "worker", _ -> GROUP);
-        try (Probe paused = Probe.connect(victim.address(), "subscriber", EXPIRY)) {
-            paused.subscribe(List.of("t/#"));
-            fill(harness, victim, messages);
-            cluster.awaitSettled();
-
-            long start = System.nanoTime();
-            victim.kill();
-            double[] seconds = new double[2];
-            Probe.inParallel(
-                    seconds.length,
-                    i -> {
-                        try (Probe client =
-                                Probe.connectWithRetries(
-                                        survivor.address(),
-                                        i == 0 ? "subscriber" : "worker",
-                                        EXPIRY)) {
-                            expectMessage(client);
-                            seconds[i] = Wait.secondsSince(start);
-                        }
-                    });
-            harness.row(messages, seconds[0], seconds[1]);
+    private static void drain(Harness harness, Node node, int part) throws IOException {
+        List<Object> rates = new ArrayList<>(List.of("Drain, after a SIGKILL"));
+        try (Probe worker = Probe.connect(node.address(), "worker", EXPIRY)) {
+            for (int done = 1; done <= PARTS; done++) {
+                long start = System.nanoTime();
+                for (int i = 0; i < part; i++) {
+                    expectMessage(worker);
+                }
+                rates.add(rate(harness, "drained", done, part, start));
+            }
         }
+        harness.row(rates.toArray());
+        node.wipe();
+    }
+
+    private static double restart(Harness harness, Build build, Image image) throws IOException {
+        List<Double> seconds = new ArrayList<>();
+        for (int run = 0; run < harness.runs(); run++) {
+            Node node = prepare(build, "restart", image, List.of());
+            long start = System.nanoTime();
+            node.start();
+            seconds.add(Wait.secondsSince(start));
+            harness.progress("restarted in %.2f s".formatted(seconds.getLast()));
+            node.wipe();
+        }
+        return Sample.median(seconds, Double::doubleValue);
+    }
+
+    /** The last node has the image. Replicating it is far quicker than filling a cluster. */
+    private static Cluster cluster(Harness harness, Build build, Image image) throws IOException {
+        EtcdProcess etcd = EtcdProcess.prepare(build.workspace(), List.of(), "127.0.0.1").start();
+        List<Node> nodes = new ArrayList<>();
+        for (String name : List.of("N1", "N2", "N3")) {
+            nodes.add(
+                    build.prepare(name, Commands.of(etcd.settingsFor(name), "cluster.replicas=3")));
+        }
+        copy(image.data(), nodes.getLast().data());
+        for (Node node : nodes) {
+            node.launch();
+        }
+        Cluster cluster = new Cluster(build.name(), etcd, nodes);
+        AtomicInteger polls = new AtomicInteger();
+        Wait.until(
+                "the image to be replicated",
+                REPLICATION_LIMIT,
+                Duration.ofMillis(500),
+                () -> {
+                    if (polls.getAndIncrement() % 20 == 0) {
+                        harness.progress("replicating " + image.messages() + " messages");
+                    }
+                    nodes.stream()
+                            .filter(node -> !node.process().isAlive())
+                            .forEach(Node::awaitReady); // throws with its log
+                    return cluster.isSettled();
+                });
+        return cluster;
+    }
+
+    private static void adopt(Harness harness, Cluster cluster, Image image) throws IOException {
+        List<String> clients = List.of("subscriber", "worker");
+        double[] seconds = new double[clients.size()];
+        harness.progress("killing its node");
+        long start = System.nanoTime();
+        cluster.nodes().getLast().kill();
+        Probe.inParallel(
+                clients.size(),
+                i -> {
+                    try (Probe client =
+                            Probe.connectWithRetries(cluster.address(), clients.get(i), EXPIRY)) {
+                        expectMessage(client);
+                        seconds[i] = Wait.secondsSince(start);
+                    }
+                });
+        harness.row(image.messages(), seconds[0], seconds[1]);
         cluster.nodes().forEach(Node::kill);
+        cluster.etcd().kill();
     }
 
     private static void expectMessage(Probe client) throws IOException {
