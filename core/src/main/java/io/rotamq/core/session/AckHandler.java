@@ -88,7 +88,7 @@ public final class AckHandler {
 
         measure(session, delivery, reasonCode);
         boolean returned =
-                reasonCode.isError() && outbox.failures.rejected(delivery, outbox.unfinished);
+                reasonCode.isError() && outbox.failures().rejected(delivery, outbox.unfinished());
         if (!returned && delivery.ref == null) {
             session.state().apply(SessionChange.Unstored.FINISHED, delivery);
         } else if (!returned) {

@@ -4,7 +4,6 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class GroupNotifier {
     private final Session session;
-    private final Collection<Subscription> subscriptions;
+    private final SessionSubscriptions subscriptions;
     private final SessionPort port;
     private final Routes routes;
 
@@ -24,10 +23,7 @@ final class GroupNotifier {
     private boolean creditUpdateDue;
 
     GroupNotifier(
-            Session session,
-            Collection<Subscription> subscriptions,
-            SessionPort port,
-            Routes routes) {
+            Session session, SessionSubscriptions subscriptions, SessionPort port, Routes routes) {
         this.session = session;
         this.subscriptions = subscriptions;
         this.port = port;
@@ -66,7 +62,7 @@ final class GroupNotifier {
     /** The largest {@code max-inflight} of the session and its groups. */
     int windowWanted() {
         int wanted = port.settings().sessions().maximumInflight();
-        for (Subscription subscription : subscriptions) {
+        for (Subscription subscription : subscriptions.values()) {
             Member member = subscription.member();
             wanted = member == null ? wanted : Math.max(wanted, maximumInflight(member));
         }
@@ -81,7 +77,7 @@ final class GroupNotifier {
      */
     boolean limitMembers(int window) {
         boolean changed = false;
-        for (Subscription subscription : subscriptions) {
+        for (Subscription subscription : subscriptions.values()) {
             Member member = subscription.member();
             if (member != null) {
                 changed |= limit(member, window);
@@ -158,11 +154,6 @@ final class GroupNotifier {
     }
 
     private void forEach(Consumer<Member> sink) {
-        for (Subscription subscription : subscriptions) {
-            Member member = subscription.member();
-            if (member != null) {
-                sink.accept(member);
-            }
-        }
+        subscriptions.forEachMember(sink);
     }
 }

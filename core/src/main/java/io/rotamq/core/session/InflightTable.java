@@ -131,6 +131,13 @@ final class InflightTable {
         return table.length > SMALLEST_TABLE;
     }
 
+    /** Frees the table if it is empty. */
+    void compact() {
+        if (size == 0) {
+            table = EMPTY;
+        }
+    }
+
     private void releaseMemory(InflightDelivery delivery) {
         long charge = chargeOf(delivery);
         bytes -= charge;

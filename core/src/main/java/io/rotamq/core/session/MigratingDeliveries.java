@@ -33,7 +33,7 @@ final class MigratingDeliveries {
         this.state = session.state();
         this.inflight = state.inflight;
         this.queue = state.queue;
-        this.unfinished = session.outbox.unfinished;
+        this.unfinished = session.outbox.unfinished();
     }
 
     /**
@@ -59,13 +59,13 @@ final class MigratingDeliveries {
 
     /** Notes that all current deliveries are in a snapshot for another node. */
     void markSnapshotted() {
-        unfinished.snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
-        queue.forEach(unfinished.snapshotted::add);
+        session.outbox.snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
+        queue.forEach(session.outbox.snapshotted::add);
     }
 
     /** The other node did not accept the snapshot, and the session continues here. */
     void snapshotRejected() {
-        unfinished.snapshotted = null;
+        session.outbox.snapshotted = null;
     }
 
     /**
@@ -73,8 +73,8 @@ final class MigratingDeliveries {
      * forwarded.
      */
     void excludePlainFromSnapshot() {
-        if (unfinished.snapshotted != null) {
-            unfinished.snapshotted.removeIf(queued -> queued.member() == null);
+        if (session.outbox.snapshotted != null) {
+            session.outbox.snapshotted.removeIf(queued -> queued.member() == null);
         }
     }
 
@@ -85,7 +85,7 @@ final class MigratingDeliveries {
     }
 
     private boolean isInSnapshot(QueuedDelivery queued) {
-        return unfinished.snapshotted != null && unfinished.snapshotted.contains(queued);
+        return session.outbox.snapshotted != null && session.outbox.snapshotted.contains(queued);
     }
 
     /**
@@ -99,7 +99,7 @@ final class MigratingDeliveries {
         unfinished
                 .dequeue(this::isInSnapshot, Disposition.DONE)
                 .forEach(each -> migrateLock(each.keyLock()));
-        unfinished.snapshotted = null;
+        session.outbox.snapshotted = null;
     }
 
     /**
@@ -130,7 +130,7 @@ final class MigratingDeliveries {
             }
         }
         port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isInSnapshot).size());
-        unfinished.snapshotted = null;
+        session.outbox.snapshotted = null;
     }
 
     /** Moves the queued plain messages into a snapshot for the session's new owner. */

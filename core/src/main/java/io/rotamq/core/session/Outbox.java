@@ -7,7 +7,6 @@ import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.DispatchFence;
@@ -24,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +36,7 @@ final class Outbox {
     private static final Deque<InflightDelivery> NO_RESENDS = new ArrayDeque<>(0);
 
     final DeliverySender sender;
-    final RetainedReplayQueue replays;
-    final UnfinishedDeliveries unfinished;
     final QueueLimits limits;
-    final DeliveryFailureDetector failures;
 
     private final Session session;
     private final SessionPort port;
@@ -53,12 +50,21 @@ final class Outbox {
     private boolean purgeScheduled;
 
     /** The fences of closed connections whose claimed messages have not all arrived. */
-    private final List<DispatchFence> fences = new ArrayList<>(0);
+    private List<DispatchFence> fences = List.of();
+
+    // Created on first use, since most offline sessions need neither.
+    private @Nullable RetainedReplayQueue replays;
+    private @Nullable DeliveryFailureDetector failures;
+
+    /**
+     * The queued deliveries in the latest migration snapshot; null unless another node may have it.
+     */
+    @Nullable Set<QueuedDelivery> snapshotted;
 
     /** Null until the current connection gets a job of a durable group. */
     @Nullable ConnectionJobs jobs;
 
-    Outbox(Session session, SessionPort port, SessionState state, FailureCounts counts) {
+    Outbox(Session session, SessionPort port, SessionState state) {
         this.state = state;
         this.session = session;
         this.port = port;
@@ -66,10 +72,42 @@ final class Outbox {
         this.inflight = state.inflight;
         this.queue = state.queue;
         this.sender = new DeliverySender(session, port, state, quota);
-        this.replays = new RetainedReplayQueue(state, port, quota, sender);
-        this.unfinished = new UnfinishedDeliveries(session, port, state);
+
         this.limits = new QueueLimits(session, port, state, sender);
-        this.failures = new DeliveryFailureDetector(session, port, inflight, counts);
+    }
+
+    UnfinishedDeliveries unfinished() {
+        return new UnfinishedDeliveries(session, port, state);
+    }
+
+    DeliveryFailureDetector failures() {
+        if (failures == null) {
+            failures =
+                    new DeliveryFailureDetector(session, port, inflight, session.failureCounts());
+        }
+        return failures;
+    }
+
+    /** See {@link DeliveryFailureDetector#wasWithdrawn}. */
+    boolean wasWithdrawn(long epoch) {
+        return failures != null && failures.wasWithdrawn(epoch);
+    }
+
+    RetainedReplayQueue replays() {
+        if (replays == null) {
+            replays = new RetainedReplayQueue(state, port, quota, sender);
+        }
+        return replays;
+    }
+
+    boolean hasReplays() {
+        return replays != null && !replays.isEmpty();
+    }
+
+    void stopReplay(SubscriptionFilter filter) {
+        if (replays != null) {
+            replays.stop(filter);
+        }
     }
 
     Window window() {
@@ -113,11 +151,17 @@ final class Outbox {
         }
         int inTransit = quota.suspend(used);
         if (inTransit > 0 && !groups.isEmpty()) {
+            fences = new ArrayList<>(fences);
             fences.add(
                     new DispatchFence(port::resumeDispatch, groups, window().epoch(), inTransit));
         }
-        failures.connectionEnded(unfinished);
+        if (failures != null || inflight.size() > 0) {
+            failures().connectionEnded(unfinished());
+        }
         SourceDeliveries.connectionEnded(state, this);
+        replays = hasReplays() ? replays : null;
+        queue.compact();
+        inflight.compact();
     }
 
     /**
@@ -188,9 +232,9 @@ final class Outbox {
 
     /** Starts sending retained messages to a new subscription. */
     void replay(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
-        replays.add(filter, retained, grant);
+        replays().add(filter, retained, grant);
         sendQueued();
-        replays.record();
+        replays().record();
     }
 
     /** Returns or drops everything that an ended session still has. */
@@ -199,8 +243,8 @@ final class Outbox {
         if (pages != null) {
             pages.end();
         }
-        unfinished.end();
-        replays.clear();
+        unfinished().end();
+        replays = null; // their records are deleted with the session's
     }
 
     boolean hasQueued() {
@@ -212,7 +256,7 @@ final class Outbox {
         if (sender.connection() == null) {
             return;
         }
-        if (hasQueued() || !replays.isEmpty()) {
+        if (hasQueued() || hasReplays()) {
             quota.addSpare();
             sendQueued();
         } else {
@@ -236,8 +280,8 @@ final class Outbox {
             sendFirst(to, queue.first());
         }
         boolean replaying = true;
-        while (replaying && !hasQueued() && !replays.isEmpty()) {
-            replaying = replays.sendNext(to);
+        while (replaying && !hasQueued() && hasReplays()) {
+            replaying = replays().sendNext(to);
         }
         quota.releaseSpare();
         limits.checkRoomForShared();
@@ -258,7 +302,7 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
-        boolean awaitsAck = failures.checkAckTimeout(now);
+        boolean awaitsAck = failures().checkAckTimeout(now);
         boolean trimLater = inflight.trim();
         purgeScheduled = limits.purge(now) || awaitsAck || trimLater;
         return purgeScheduled;
@@ -290,7 +334,7 @@ final class Outbox {
             RedeliveryOffer offer = o.offer;
             o.offer = null;
             if (offer != null && !offer.reclaim()) {
-                unfinished.removeTaken(o);
+                unfinished().removeTaken(o);
             } else if (o.stage == Stage.RELEASED) {
                 // PUBREL needs no credit, but takes one if it can. Otherwise a client that never
                 // sends PUBCOMP would occupy more packet identifiers with each connection.

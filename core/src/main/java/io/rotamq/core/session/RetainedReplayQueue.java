@@ -77,11 +77,6 @@ final class RetainedReplayQueue {
         }
     }
 
-    /** Forgets all replays of an ended session; their records are deleted with the session's. */
-    void clear() {
-        replays.clear();
-    }
-
     /** Sends one message or removes a finished replay; false if the client can take no more now. */
     boolean sendNext(Connection to) {
         RetainedReplay replay = replays.getFirst();

@@ -34,7 +34,10 @@ final class SendQueue {
     private static final AtomicLongFieldUpdater<SendQueue> BYTES =
             AtomicLongFieldUpdater.newUpdater(SendQueue.class, "bytes");
 
-    private final Deque<QueuedDelivery> queue = new ArrayDeque<>(0);
+    /** Shared by all sessions that have queued nothing, and never added to. */
+    private static final Deque<QueuedDelivery> NONE = new ArrayDeque<>(0);
+
+    private Deque<QueuedDelivery> queue = NONE;
     private final CoreSettings.Sessions limits;
     private final MemoryBudget memory;
 
@@ -134,7 +137,7 @@ final class SendQueue {
 
     /** Joins the tail to the head. */
     void endPaging() {
-        queue.addAll(Objects.requireNonNull(pages).paged.tail());
+        writableHead().addAll(Objects.requireNonNull(pages).paged.tail());
         tailBytes = 0;
         pages = null;
     }
@@ -222,11 +225,26 @@ final class SendQueue {
             pages.paged.schedule();
             tailBytes += delivery.message().size();
         } else {
-            queue.add(delivery);
+            writableHead().add(delivery);
         }
         sharedCount += delivery.member() == null ? 0 : 1;
         expiringCount += delivery.message().expires() ? 1 : 0;
         BYTES.lazySet(this, bytes + delivery.message().size());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the shared instance
+    private Deque<QueuedDelivery> writableHead() {
+        if (queue == NONE) {
+            queue = new ArrayDeque<>(0);
+        }
+        return queue;
+    }
+
+    /** Frees the head if it is empty. */
+    void compact() {
+        if (queue.isEmpty()) {
+            queue = NONE;
+        }
     }
 
     void forEach(Consumer<QueuedDelivery> sink) {

@@ -10,6 +10,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.SessionMemory;
+import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
@@ -80,8 +81,8 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         this.subscriptions = new SessionSubscriptions(this, port, routes, plain, memory);
         this.state = new SessionState(this, port, subscriptions);
 
-        this.outbox = new Outbox(this, port, state, routes.failures());
-        this.groups = new GroupNotifier(this, subscriptions.values(), port, routes);
+        this.outbox = new Outbox(this, port, state);
+        this.groups = new GroupNotifier(this, subscriptions, port, routes);
     }
 
     @Override
@@ -239,6 +240,10 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
                         pages.paged.messages(), pages.paged.bytes(), pages.paged.quota(online));
     }
 
+    FailureCounts failureCounts() {
+        return routes.failures();
+    }
+
     boolean isSuspended() {
         return suspended;
     }
@@ -295,7 +300,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     public void abandon() {
         suspended = false;
         DispatchFence fence = outbox.fence(groups.orderedGroups());
-        outbox.unfinished.offerToGroups();
+        outbox.unfinished().offerToGroups();
         outbox.close();
         groups.refreshRotations();
         groups.requestDispatch();
@@ -340,7 +345,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     public void policyChanged(Member member) {
         applyInflightLimit(member);
         if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
-            outbox.unfinished.returnOffline(member);
+            outbox.unfinished().returnOffline(member);
         }
     }
 
@@ -411,7 +416,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /** Another member has taken a delivery that this session offered. */
     public void offerTaken(RedeliveryOffer offer) {
-        outbox.unfinished.offerTaken(offer);
+        outbox.unfinished().offerTaken(offer);
     }
 
     /** Sends the deliveries that were waiting for a commit. */
@@ -446,7 +451,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /** The operations that rebuild this session from stored or migrated records. */
     public SessionRestorer restorer() {
-        return new SessionRestorer(this, outbox.replays);
+        return new SessionRestorer(this);
     }
 
     /**
@@ -458,7 +463,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         outbox.schedulePurgeIfNeeded();
         return () -> {
             if (!hasEnded()) {
-                outbox.unfinished.offerToGroups();
+                outbox.unfinished().offerToGroups();
             }
             fence.lift();
         };

@@ -34,14 +34,13 @@ public final class SessionRestorer {
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
-    private final RetainedReplayQueue replays;
+
     private @Nullable Grant lastGrant;
 
-    SessionRestorer(Session session, RetainedReplayQueue replays) {
+    SessionRestorer(Session session) {
         this.session = session;
         this.port = session.port;
         this.state = session.state();
-        this.replays = replays;
     }
 
     /** Restores the session record; call this first. */
@@ -97,7 +96,7 @@ public final class SessionRestorer {
         RetainedReplay messages = new RetainedReplay(filter, retained, subscription.grant(), true);
         sentTopics.forEach(topic -> state.apply(new SessionChange.ReplayAdvanced(messages, topic)));
         state.apply(new SessionChange.ReplayRecorded(messages, record.id()));
-        replays.restore(messages);
+        session.outbox.replays().restore(messages);
         return true;
     }
 

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +31,11 @@ final class SessionSubscriptions {
     private final Routes routes;
     private final PlainSubscriptionIndex plain;
     private final SessionMemory memory;
-    private final Map<SubscriptionFilter, Subscription> subscriptions =
-            LinkedHashMap.newLinkedHashMap(1);
+
+    /** Its subscription until there is a second; a map would be several times its size. */
+    private @Nullable Subscription only;
+
+    private @Nullable Map<SubscriptionFilter, Subscription> several;
 
     SessionSubscriptions(
             Session session,
@@ -47,11 +51,48 @@ final class SessionSubscriptions {
     }
 
     @Nullable Subscription get(SubscriptionFilter filter) {
-        return subscriptions.get(filter);
+        if (several != null) {
+            return several.get(filter);
+        }
+        return only != null && only.filter().equals(filter) ? only : null;
     }
 
+    /** Valid until the next change. */
     Collection<Subscription> values() {
-        return subscriptions.values();
+        if (several != null) {
+            return several.values();
+        }
+        return only == null ? List.of() : List.of(only);
+    }
+
+    void forEachMember(Consumer<Member> sink) {
+        if (several != null) {
+            for (Subscription each : several.values()) {
+                acceptMember(each, sink);
+            }
+        } else if (only != null) {
+            acceptMember(only, sink);
+        }
+    }
+
+    private static void acceptMember(Subscription subscription, Consumer<Member> sink) {
+        Member member = subscription.member();
+        if (member != null) {
+            sink.accept(member);
+        }
+    }
+
+    private void store(Subscription subscription) {
+        if (only != null && !only.filter().equals(subscription.filter())) {
+            several = LinkedHashMap.newLinkedHashMap(2);
+            several.put(only.filter(), only);
+            only = null;
+        }
+        if (several == null) {
+            only = subscription;
+        } else {
+            several.put(subscription.filter(), subscription);
+        }
     }
 
     /**
@@ -59,7 +100,7 @@ final class SessionSubscriptions {
      * Null if the group does not exist.
      */
     @Nullable Member memberOrFormer(SubscriptionFilter filter, Grant grant) {
-        Subscription subscription = subscriptions.get(filter);
+        Subscription subscription = get(filter);
         if (subscription != null) {
             return subscription.member();
         }
@@ -74,7 +115,7 @@ final class SessionSubscriptions {
 
     /** Whether there is memory for a subscription, which may replace another. */
     boolean hasMemoryFor(SubscriptionFilter filter, KeyFilter keys) {
-        return subscriptions.containsKey(filter)
+        return get(filter) != null
                 ? memory.hasRoomFor(keys.size())
                 : memory.hasRoomFor(filter, keys.size());
     }
@@ -99,7 +140,7 @@ final class SessionSubscriptions {
         return routes.permission().refuses(filter)
                 || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
                 || (group != null && group.members().isAtLimit(isSourced(group)))
-                || subscriptions.size() >= settings.limits().maximumSubscriptions()
+                || values().size() >= settings.limits().maximumSubscriptions()
                 || memory.isOverBudget();
     }
 
@@ -116,7 +157,7 @@ final class SessionSubscriptions {
                         .withExplicitSettlement(options.explicitSettlement());
         SubscriptionFilter filter = record.filter();
         KeyFilter keys = KeyFilter.of(record.keys());
-        Subscription before = subscriptions.get(filter);
+        Subscription before = get(filter);
         if (before == null) {
             memory.add(filter);
         }
@@ -136,7 +177,7 @@ final class SessionSubscriptions {
     }
 
     private void index(Subscription subscription, @Nullable Subscription before) {
-        subscriptions.put(subscription.filter(), subscription);
+        store(subscription);
         Member member = subscription.member();
         if (member == null) {
             plain.put(subscription, before);
@@ -150,7 +191,11 @@ final class SessionSubscriptions {
 
     /** Removes a subscription, also from its index or group. */
     void remove(SubscriptionFilter filter) {
-        Subscription subscription = Objects.requireNonNull(subscriptions.remove(filter));
+        Subscription subscription = Objects.requireNonNull(get(filter));
+        only = null;
+        if (several != null) {
+            several.remove(filter);
+        }
         port.meter().count(Counter.UNSUBSCRIBED);
         memory.remove(subscription.filter());
         Member member = subscription.member();
@@ -180,7 +225,7 @@ final class SessionSubscriptions {
     }
 
     private MatchedSubscription describe(long generation) {
-        for (Subscription each : subscriptions.values()) {
+        for (Subscription each : values()) {
             if (each.generation() == generation) {
                 int[] identifiers = each.grant().identifiers();
                 return new MatchedSubscription(

@@ -195,7 +195,7 @@ public final class SessionTransfer {
         forwardPages(RunRecord.Type.MIGRATED);
         deliveries.snapshotAccepted();
         freeze();
-        outbox.unfinished.returnShared();
+        outbox.unfinished().returnShared();
     }
 
     private void forwardPages(RunRecord.Type type) {

@@ -67,9 +67,9 @@ final class SharedDeliveries {
     private static boolean maySendAtOnce(Outbox outbox, Member member, long epoch) {
         return epoch == outbox.window().epoch()
                 && !member.hasLeft()
-                && !outbox.failures.wasWithdrawn(epoch)
+                && !outbox.wasWithdrawn(epoch)
                 && !outbox.hasQueued()
-                && outbox.replays.isEmpty();
+                && !outbox.hasReplays();
     }
 
     private static void receive(Session session, QueuedDelivery next, Member member, long epoch) {
@@ -77,8 +77,8 @@ final class SharedDeliveries {
         Connection to = outbox.sender.connection();
         boolean usesCredit = next.qos() > 0;
         if (member.hasLeft()
-                || (outbox.failures.wasWithdrawn(epoch) && member.group().ordersAcrossMembers())) {
-            outbox.unfinished.returnToGroup(member, next);
+                || (outbox.wasWithdrawn(epoch) && member.group().ordersAcrossMembers())) {
+            outbox.unfinished().returnToGroup(member, next);
             if (usesCredit) {
                 regainCredit(outbox, epoch);
             }
@@ -90,7 +90,7 @@ final class SharedDeliveries {
             outbox.enqueue(next);
             outbox.sendQueued();
         } else {
-            outbox.unfinished.returnToGroup(member, next);
+            outbox.unfinished().returnToGroup(member, next);
         }
     }
 

@@ -69,13 +69,13 @@ public final class SubscriptionEditor {
         Member member = result.reply().member();
         if (member == null) {
             state.execute(result);
-            outbox.replays.stop(filter);
+            outbox.stopReplay(filter);
         } else {
             Group group = member.group();
             DispatchFence fence =
                     outbox.fence(group.ordersAcrossMembers() ? List.of(group) : List.of());
             state.execute(result);
-            outbox.unfinished.returnUnsubscribed(member);
+            outbox.unfinished().returnUnsubscribed(member);
             fence.lift();
         }
         return true;
@@ -102,9 +102,9 @@ public final class SubscriptionEditor {
         DispatchFence fence = outbox.fence(denied.isEmpty() ? List.of() : groups.orderedGroups());
         for (SubscriptionFilter filter : denied) {
             state.execute(new SessionChange.SubscriptionRemoved(filter));
-            outbox.replays.stop(filter);
+            outbox.stopReplay(filter);
         }
-        outbox.unfinished.revoke(deniedFilter, deniedTopic);
+        outbox.unfinished().revoke(deniedFilter, deniedTopic);
         fence.lift();
     }
 

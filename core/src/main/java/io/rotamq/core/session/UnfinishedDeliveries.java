@@ -20,14 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Disposes of the deliveries that a session will not complete here, because it disconnects, leaves
  * a group, loses a permission or ends. They are returned to their groups where QoS allows, and
- * otherwise counted as dropped. Owned by the session's shard.
+ * otherwise counted as dropped. A short-lived view, used on the session's shard.
  */
 final class UnfinishedDeliveries {
     private final Session session;
@@ -35,11 +34,6 @@ final class UnfinishedDeliveries {
     private final SessionState state;
     private final InflightTable inflight;
     private final SendQueue queue;
-
-    /**
-     * The queued deliveries in the latest migration snapshot; null unless another node may have it.
-     */
-    @Nullable Set<QueuedDelivery> snapshotted;
 
     UnfinishedDeliveries(Session session, SessionPort port, SessionState state) {
         this.session = session;
@@ -130,7 +124,7 @@ final class UnfinishedDeliveries {
      * Returns an offline member's deliveries after its group's policy has stopped queueing for it.
      */
     void returnOffline(Member member) {
-        if (snapshotted != null) {
+        if (session.outbox.snapshotted != null) {
             return;
         }
         Returns returns = new Returns(port);

@@ -70,7 +70,8 @@ class PageTransferSimulationTest {
             subscriber.unstuck();
             world.pass(3_000);
             received.addAll(subscriber.news());
-             check(); return interrupted;
+            check();
+            return interrupted;
         }
 
         private ClusterClient connect() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.NodeInternals;
-
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -12,7 +11,6 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,7 +67,7 @@ class PagingSimulationTest {
         private long paged;
 
         /** Whether the sender waits for the subscriber, so that paging often begins and ends. */
-private final boolean catchesUp;
+        private final boolean catchesUp;
 
         private boolean wasPaging;
         private int crashAt = -1;
@@ -78,7 +76,7 @@ private final boolean catchesUp;
             random = new Random(seed);
             catchesUp = seed % 2 != 0;
             // With pages much shorter than the head may be, paging can end while there is a tail.
-int resident = (catchesUp ? 8 : 2) + random.nextInt(12);
+            int resident = (catchesUp ? 8 : 2) + random.nextInt(12);
             CoreSettings usual = CoreSettings.defaults(2);
             CoreSettings.Limits limits =
                     new CoreSettings.Limits(
@@ -123,7 +121,7 @@ int resident = (catchesUp ? 8 : 2) + random.nextInt(12);
             int reading = 0;
             for (int step = 0; step < STEPS; step++) {
                 reading = step % 500 == 0 ? random.nextInt(100) : reading;
-                
+
                 step(step < crashAt ? 0 : reading);
                 crashSoonAfterPagesRunOut(step);
             }
@@ -193,7 +191,8 @@ int resident = (catchesUp ? 8 : 2) + random.nextInt(12);
             return Stream.of(0, 1)
                     .map(shard -> NodeInternals.lifecycle(broker.shard(shard)).find("subscriber"))
                     .filter(Objects::nonNull)
-                    .mapToLong(entry -> entry.session().paged().messages()).sum();
+                    .mapToLong(entry -> entry.session().paged().messages())
+                    .sum();
         }
 
         private void crash() {
