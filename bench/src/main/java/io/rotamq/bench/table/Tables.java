@@ -35,14 +35,14 @@ final class Tables implements Iterable<String> {
         add(
                 "clean",
                 new CleanSessionsTable(),
-                Plan.of(21, 2).withRows("^Shared QoS .(, 16 KiB)?$"));
+                Plan.of(21, 2).withRows("^Shared QoS [12](, 16 KiB)?$"));
         add(
                 "durable",
                 new DurableTable(),
                 Plan.of(21, 2).withRows("^(Stream|Persistent|Three replicas, 8)"));
         add("cluster", new ClusterTable(), Plan.of(36, 2).withRows("^(Remote|Local)$|800 keys"));
         add("paging", new PagingTable(), USUAL.withRows("small"));
-        add("runner", new RunnerTable(), Plan.of(9, 2));
+        add("runner", new RunnerTable(), Plan.of(15, 2));
         add("failover", new FailoverTable(), Plan.of(9, 2));
         manual = List.copyOf(tables.keySet());
 
