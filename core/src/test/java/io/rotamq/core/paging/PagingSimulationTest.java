@@ -11,6 +11,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.core.share.Group;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -162,8 +163,10 @@ class PagingSimulationTest {
             } else if (choice < 990 && random.nextInt(100) < reading) {
                 clients.get(1 + random.nextInt(2)).handleNext();
             } else if (choice >= 990 && choice < 993) {
-                clients.get(random.nextInt(3)).connect();
+                takeOver(clients.get(random.nextInt(3)));
             } else if (choice >= 993 && choice < 995) {
+                // A message on its way back to a group that leaves key_shared may be overtaken.
+                broker.work();
                 GroupSettings next = anyRule();
                 broker.node().regroup((_, _) -> next);
             } else if (choice >= 995 && choice < 997) {
@@ -184,6 +187,20 @@ class PagingSimulationTest {
             wasPaging = paging;
             if (step == crashAt) {
                 crash();
+            }
+        }
+
+        /** Without affinity, a message that meets a takeover is redelivered, in any order. */
+        private void takeOver(Client client) {
+            Group group = NodeInternals.group(broker.node(), "$share/g/#");
+            if (client.id.equals("worker")
+                    && group != null
+                    && group.settings().choice().strategy() == StrategyName.RANDOM) {
+                broker.work();
+                client.connect();
+                broker.work();
+            } else {
+                client.connect();
             }
         }
 
