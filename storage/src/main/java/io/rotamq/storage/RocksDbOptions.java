@@ -4,6 +4,8 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.storage.integrity.WalTracking;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -43,12 +45,14 @@ final class RocksDbOptions implements AutoCloseable {
 
     private final DBOptions database;
     private final ColumnFamilyOptions queue;
+    private final ColumnFamilyOptions deliveries;
     private final ColumnFamilyOptions table;
 
     RocksDbOptions(StorageSettings settings) {
         cache = new LRUCache(settings.blockCache());
         database = database(settings);
-        queue = tuned(queues(), settings);
+        queue = tuned(queues(1), settings);
+        deliveries = tuned(queues(Long.BYTES), settings); // by session
         table = tuned(new ColumnFamilyOptions(), settings);
     }
 
@@ -57,6 +61,9 @@ final class RocksDbOptions implements AutoCloseable {
     }
 
     ColumnFamilyOptions column(Kind kind) {
+        if (kind == Kind.DELIVERY) {
+            return deliveries;
+        }
         return QUEUES.contains(kind) ? queue : table;
     }
 
@@ -79,9 +86,22 @@ final class RocksDbOptions implements AutoCloseable {
                 .setStatsDumpPeriodSec(0);
     }
 
-    /** The Java binding has this column family option only on the combined {@link Options}. */
-    private ColumnFamilyOptions queues() {
-        try (Options all = new Options()) {
+    /**
+     * Consecutive writes to a queue have neighbouring keys, so the memtable's search starts at the
+     * last write with the same prefix. Each prefix takes about 250 bytes of the write buffer.
+     */
+    private ColumnFamilyOptions queues(int prefixBytes) {
+        // The Java binding has the hint only as text, and the collector only on combined options.
+        Properties hint = new Properties();
+
+        hint.setProperty(
+                "memtable_insert_with_hint_prefix_extractor",
+                "rocksdb.CappedPrefix." + prefixBytes);
+        try (ColumnFamilyOptions hinted =
+                        Objects.requireNonNull(
+                                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint));
+                DBOptions unused = new DBOptions();
+                Options all = new Options(unused, hinted)) {
             all.setTablePropertiesCollectorFactory(List.of(deletions));
             return new ColumnFamilyOptions(all);
         }
@@ -108,6 +128,7 @@ final class RocksDbOptions implements AutoCloseable {
     public void close() {
         database.close();
         queue.close();
+        deliveries.close();
         table.close();
         deletions.close();
         filter.close();
