@@ -11,6 +11,7 @@ import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.logging.Logging;
 import io.rotamq.server.reload.Reloader;
+import io.rotamq.server.tuning.HeapTrimmer;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -69,7 +70,9 @@ final class StartCommand implements Callable<Integer> {
         reloader.attach(broker);
         context.out().println(readyLine(broker));
         context.out().flush();
-        stopSignal.await();
+        try (var _ = HeapTrimmer.start()) {
+            stopSignal.await();
+        }
         reloader.detach();
         log.info("Stopping");
         broker.stop();
