@@ -23,6 +23,11 @@ public final class Client {
         connection.receivePuback(packetId);
     }
 
+    /** Whether further deliveries must wait for the client's acknowledgements. */
+    public boolean isSendWindowFull() {
+        return connection.isSendWindowFull();
+    }
+
     /** Undecodable input: answers with its reason code and closes. */
     public void failed(MqttException e) {
         connection.failed(e);

@@ -39,6 +39,7 @@ final class TransportConfiguration {
         add(wanted, "tls", listeners.tls(), true, null, listeners.dualStack());
         add(wanted, "websocket", listeners.websocket(), false, path, listeners.dualStack());
         add(wanted, "wss", listeners.wss(), true, path, listeners.dualStack());
+        loops.coalesceReads(configuration.node().pollInterval());
         return Endpoints.bind(wanted, tls(configuration.tls()), limits(configuration), loops);
     }
 

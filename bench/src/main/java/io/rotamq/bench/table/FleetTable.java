@@ -2,7 +2,6 @@ package io.rotamq.bench.table;
 
 import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
-import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rival;
@@ -11,7 +10,6 @@ import io.rotamq.launcher.Commands;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;
-import io.rotamq.tools.bench.report.Latency;
 import io.rotamq.tools.bench.report.MessageResult;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +24,8 @@ final class FleetTable implements Table {
     private static final int MEMBERS = 150;
     private static final double MEBIBYTE = 1 << 20;
 
-    private record Run(double cpuMicros, double residentMebibytes, Latency acks) {}
+    /** A slow load warms up for this many times the usual period. */
+    private static final int WARMUP_FACTOR = 4;
 
     @Override
     public void measure(Harness harness) throws IOException {
@@ -48,23 +47,9 @@ final class FleetTable implements Table {
         }
     }
 
+    /** One long run that includes its warm-up, because a fleet stays connected. */
     private static void row(Harness harness, Target broker) throws IOException {
-        List<Run> runs = new ArrayList<>();
-        for (int i = 0; i < harness.runs(); i++) {
-            boolean cold = i == 0 && broker.isJvm();
-            runs.add(run(harness, broker, harness.warmupSeconds() * (cold ? 2 : 0.2)));
-        }
-        harness.row(
-                broker.name(),
-                Sample.median(runs, Run::cpuMicros),
-                Sample.median(runs, Run::residentMebibytes),
-                Sample.median(runs, run -> run.acks().p50()),
-                Sample.median(runs, run -> run.acks().p99()));
-    }
-
-    /** The warm-up is part of the run, so that the cost of connecting stays outside the figures. */
-    private static Run run(Harness harness, Target broker, double warmupSeconds)
-            throws IOException {
+        double warmupSeconds = harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.2);
         int publishers = harness.scaled(PUBLISHERS);
         String load =
                 ("share --publishers %d --rate %d --subscribers %d --warmup %dms --duration %dms"
@@ -74,7 +59,7 @@ final class FleetTable implements Table {
                                 publishers,
                                 harness.scaled(MEMBERS),
                                 Math.round(1_000 * warmupSeconds),
-                                Math.round(1_000 * harness.runSeconds()));
+                                Math.round(1_000 * harness.runSeconds() * harness.runs()));
         harness.progress(broker.name() + ": " + load);
         List<ProcessUsage> readings = new ArrayList<>();
         RunListener listener =
@@ -89,9 +74,11 @@ final class FleetTable implements Table {
         MessageResult result = (MessageResult) harness.run(broker, load, listener);
         harness.verify(broker, load, result);
         double cpuSeconds = readings.getLast().cpuSeconds() - readings.getFirst().cpuSeconds();
-        return new Run(
+        harness.row(
+                broker.name(),
                 cpuSeconds * 1e6 / result.throughput().delivered(),
                 readings.getLast().residentBytes() / MEBIBYTE,
-                result.ackLatencyMs());
+                result.ackLatencyMs().p50(),
+                result.ackLatencyMs().p99());
     }
 }

@@ -19,7 +19,9 @@ import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
@@ -124,6 +126,20 @@ public final class ClientConnection implements AttachedClient {
             timer.received();
             AckHandler.puback(state.session(), packetId, ReasonCode.SUCCESS);
         }
+    }
+
+    /** Whether the session's window, or that of one of its group members, is used up. */
+    public boolean isSendWindowFull() {
+        if (state == null) {
+            return false;
+        }
+        for (Subscription subscription : state.session().subscriptions()) {
+            Member member = subscription.member();
+            if (member != null && member.limit().room() == 0) {
+                return true;
+            }
+        }
+        return state.session().window().free() <= 0;
     }
 
     void sendPuback(int packetId) {

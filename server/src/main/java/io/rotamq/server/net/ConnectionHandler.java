@@ -19,6 +19,7 @@ import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.tuning.ReadCoalescer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -62,10 +63,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private final OutboundBuffer outbound;
     private final MqttConnection connection;
     private final PacketReader reader;
+    private final ReadCoalescer.Activity activity = new ReadCoalescer.Activity();
     private ShardLoop loop;
     private @Nullable Client client;
     private int pauses;
     private int packetsRead;
+    private boolean onlyPubacks;
     private boolean decoding;
     private boolean closing;
     private boolean inputEnded;
@@ -99,6 +102,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         this.connection = new MqttConnection(this, channel, outbound, listener, limits);
     }
 
+    /** Records that output is written in this turn. */
+    void wrote() {
+        activity.wrote(loop.turnTime());
+    }
+
     ShardLoop loop() {
         return loop;
     }
@@ -121,7 +129,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             }
             int bytes = in.readableBytes();
             packetsRead = 0;
+            boolean responding = loop.coalescer().read(activity, loop.turnTime());
+            boolean windowFull = responding && client != null && client.isSendWindowFull();
+            onlyPubacks = true;
             decode(in);
+            // Prompt PUBACKs can wait while the window has room. Anything else would be slowed.
+            if (windowFull || (responding && (!onlyPubacks || packetsRead == 0))) {
+                loop.coalescer().suspend();
+            }
             ReadBuffers.adapt(channel, bytes, packetsRead);
         }
         in.release();
@@ -197,6 +212,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     void receive(Packet packet) {
         packetsRead++;
+        onlyPubacks = false;
         if (packet instanceof Publish publish) {
             connection.countReceived(publish);
         }

@@ -88,6 +88,13 @@ public final class EventLoops implements Waker {
         }
     }
 
+    /** Lets loops with many slow clients poll only this often. Call it after {@link #start}. */
+    public void coalesceReads(Duration pollInterval) {
+        for (ShardLoop loop : loops) {
+            loop.executor().execute(() -> loop.coalescer().setInterval(pollInterval));
+        }
+    }
+
     /** Whether {@link #start} was called. */
     public boolean areStarted() {
         return !loops.isEmpty();

@@ -187,6 +187,7 @@ final class MqttConnection implements Connection {
         if (!dirty) {
             dirty = true;
             loop.flushLater(this);
+            handler.wrote();
         }
         return outbound.bufferFor(loop, payload);
     }

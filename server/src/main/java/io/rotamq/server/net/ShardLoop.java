@@ -7,10 +7,12 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.rotamq.core.Shard;
 import io.rotamq.mqtt.topic.TopicNames;
+import io.rotamq.server.tuning.ReadCoalescer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +36,14 @@ final class ShardLoop {
     private final FailureLog failures;
     private final TransportCounters counters;
     private final TopicNames topics = new TopicNames();
+    private final ReadCoalescer coalescer = new ReadCoalescer();
 
     private final Runnable run = this::run;
     private final Runnable flush = this::flush;
     private final Runnable flushAfterTurn = this::scheduleFlush;
+
+    /** When this turn first read or had work to flush, in nanoseconds. */
+    private long turnStart;
 
     /** When this turn began to drain the mailbox, in nanoseconds. */
     private long drainingSince;
@@ -87,6 +93,16 @@ final class ShardLoop {
 
     TopicNames topics() {
         return topics;
+    }
+
+    ReadCoalescer coalescer() {
+        return coalescer;
+    }
+
+    /** The time of this turn, in nanoseconds. The clock is read once for all its connections. */
+    long turnTime() {
+        scheduleFlush();
+        return turnStart;
     }
 
     ConnectPrecheck precheck() {
@@ -162,6 +178,7 @@ final class ShardLoop {
         scratch.releaseIfIdle();
         backlogged.removeIf(connection -> !connection.pollBacklog());
         long now = System.nanoTime();
+        coalescer.endPeriod(now);
         for (MqttConnection c; (c = closing.peek()) != null && c.closesAt() - now <= 0; ) {
             closing.remove();
             c.closeNow();
@@ -231,6 +248,7 @@ final class ShardLoop {
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
+            turnStart = System.nanoTime();
             executor.executeAfterEventLoopIteration(flush);
         }
     }
@@ -253,6 +271,15 @@ final class ShardLoop {
         if (drainAgain) {
             drainAgain = false;
             executor.execute(run);
+        }
+        awaitNextPoll();
+    }
+
+    /** Lets input accumulate for the rest of the poll interval, unless tasks are waiting. */
+    private void awaitNextPoll() {
+        long interval = coalescer.pollInterval();
+        if (interval > 0 && executor.pendingTasks() == 0) {
+            LockSupport.parkNanos(turnStart + interval - System.nanoTime());
         }
     }
 

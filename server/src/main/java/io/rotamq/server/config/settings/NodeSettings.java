@@ -7,6 +7,7 @@ import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -16,8 +17,19 @@ import java.util.List;
  * @param shards the number of event loops, each with its part of the sessions; 0: one per two cores
  * @param streams the streams that it creates at startup
  * @param adminAccess how its admin port is protected
+ * @param pollInterval the time between polls of an event loop with many slow clients; 0: none
  */
-public record NodeSettings(Path data, int shards, StreamSettings streams, AdminAccess adminAccess) {
+public record NodeSettings(
+        Path data,
+        int shards,
+        StreamSettings streams,
+        AdminAccess adminAccess,
+        Duration pollInterval) {
+    /** With event loops that never wait between polls. */
+    public NodeSettings(Path data, int shards, StreamSettings streams, AdminAccess adminAccess) {
+        this(data, shards, streams, adminAccess, Duration.ZERO);
+    }
+
     /** Without admin tokens or TLS. */
     public NodeSettings(Path data, int shards, StreamSettings streams) {
         this(data, shards, streams, AdminAccess.NONE);
@@ -42,13 +54,23 @@ public record NodeSettings(Path data, int shards, StreamSettings streams, AdminA
                     "The number of event loops, each of which owns a part of the sessions. 0: one"
                             + " per two cores, at least one.");
 
-    static final Section SECTION = new Section("Node", "", List.of(DATA, SHARDS));
+    static final Setting<Duration> POLL_INTERVAL =
+            Setting.of(
+                    "node.poll-interval",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofMillis(10)),
+                    "1ms",
+                    "While thousands of slow clients publish, an event loop reads its sockets only"
+                        + " this often, which saves CPU and adds up to this much latency. 0: always"
+                        + " at once.");
+
+    static final Section SECTION = new Section("Node", "", List.of(DATA, SHARDS, POLL_INTERVAL));
 
     static NodeSettings of(Values values) throws ConfigurationException {
         return new NodeSettings(
                 values.get(DATA),
                 values.get(SHARDS),
                 StreamSettings.of(values),
-                AdminSettings.access(values));
+                AdminSettings.access(values),
+                values.get(POLL_INTERVAL));
     }
 }

@@ -55,6 +55,7 @@ class SettingsTest {
                     entry("storage.cold.delete-delay", "7d"),
                     entry("storage.cold.cache", "2MiB"),
                     entry("node.shards", "3"),
+                    entry("node.poll-interval", "0"),
                     entry("mqtt.enabled", "false"),
                     entry("mqtt.host", "::1"),
                     entry("mqtt.dual-stack", "false"),
