@@ -11,6 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +25,9 @@ import java.util.stream.Stream;
  */
 public final class PairedRuns {
     /** How long a turn should take. */
-    public static final int RUN_MILLIS = 200;
+    public static final int RUN_MILLIS = 60;
+
+    private static final int PAIRS_PER_ROUND = 8;
 
     /** A broker and its load, as {@link Harness#run} takes it. */
     public record Side(Node node, String load) {}
@@ -39,16 +47,12 @@ public final class PairedRuns {
         harness.progress(label + ": " + compared);
         long start = System.nanoTime();
         while (Wait.secondsSince(start) < harness.warmupSeconds()) {
-            cpu(harness, first);
-            cpu(harness, second);
+            round(harness, first, second);
         }
         List<Pair> pairs = new ArrayList<>();
         start = System.nanoTime();
         do {
-            // Each side goes first in every other pair.
-            pairs.add(new Pair(cpu(harness, first), cpu(harness, second)));
-            double earlier = cpu(harness, second);
-            pairs.add(new Pair(cpu(harness, first), earlier));
+            pairs.addAll(round(harness, first, second));
             harness.progress(
                     "  "
                             + pairs.size()
@@ -79,26 +83,85 @@ public final class PairedRuns {
         return String.format(Locale.ROOT, "%+.1f", percent);
     }
 
-    /** Microseconds per operation in one turn. */
-    private static double cpu(Harness harness, Side side) throws IOException {
+    /** Each side goes first in every other pair. */
+    private static List<Pair> round(Harness harness, Side first, Side second) throws IOException {
+        List<Side> order = new ArrayList<>();
+        while (order.size() < 2 * harness.scaled(PAIRS_PER_ROUND)) {
+            order.addAll(List.of(first, second, second, first));
+        }
+        List<Sample> samples = new ArrayList<>();
+        if (first.load().startsWith("conn")) {
+            for (Side side : order) {
+                samples.add(turn(harness, side, 0, new Phaser(1)));
+            }
+        } else {
+            samples.addAll(queuedTurns(harness, order));
+        }
+        List<Pair> pairs = new ArrayList<>();
+        for (int i = 0; i < order.size(); i++) {
+            harness.verify(order.get(i).node(), order.get(i).load(), samples.get(i).result());
+        }
+        for (int i = 0; i < order.size(); i += 4) {
+            pairs.add(new Pair(samples.get(i).cpu(), samples.get(i + 1).cpu()));
+            pairs.add(new Pair(samples.get(i + 3).cpu(), samples.get(i + 2).cpu()));
+        }
+        return pairs;
+    }
+
+    /** A run idles far longer than it publishes, so all connect first and then publish in turn. */
+    private static List<Sample> queuedTurns(Harness harness, List<Side> order) throws IOException {
+        Phaser turns = new Phaser(order.size());
+        List<Callable<Sample>> runs = new ArrayList<>();
+        for (Side side : order) {
+            int place = runs.size();
+            Side own = new Side(side.node(), side.load() + " --topic-prefix t" + place);
+            runs.add(() -> turn(harness, own, place, turns));
+        }
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Sample> samples = new ArrayList<>();
+            for (Future<Sample> run : threads.invokeAll(runs)) {
+                samples.add(run.get());
+            }
+            return samples;
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
+    /** Measures in the phase after its place, and disconnects after the last turn. */
+    private static Sample turn(Harness harness, Side side, int place, Phaser turns)
+            throws IOException {
+        int parties = turns.getRegisteredParties();
         List<Double> readings = new ArrayList<>();
-        Result result =
-                harness.run(
-                        side.node(),
-                        side.load(),
-                        new RunListener() {
-                            @Override
-                            public void entering(Phase phase) throws IOException {
-                                if (phase == Phase.MEASURING || phase == Phase.MEASURED) {
-                                    readings.add(cpuSeconds(side.node()));
-                                }
-                            }
-                        });
-        harness.verify(side.node(), side.load(), result);
-        return new Sample(
-                        result,
-                        new Usage(readings.getLast() - readings.getFirst(), 0, Double.NaN, 0))
-                .cpu();
+        RunListener listener =
+                new RunListener() {
+                    @Override
+                    public void entering(Phase phase) throws IOException {
+                        if (phase == Phase.MEASURING) {
+                            advance(turns, place + 1);
+                            readings.add(cpuSeconds(side.node()));
+                        } else if (phase == Phase.MEASURED) {
+                            readings.add(cpuSeconds(side.node()));
+                            advance(turns, parties - place);
+                        }
+                    }
+                };
+        try {
+            Result result = harness.run(side.node(), side.load(), listener);
+            return new Sample(
+                    result, new Usage(readings.getLast() - readings.getFirst(), 0, Double.NaN, 0));
+        } finally {
+            turns.forceTermination(); // after a failure, the others must not wait for this run
+        }
+    }
+
+    private static void advance(Phaser turns, int phases) {
+        for (int i = 0; i < phases; i++) {
+            turns.arriveAndAwaitAdvance();
+        }
     }
 
     /** Without the JIT compiler. From schedstat, as the ticks of {@link Usage} are too coarse. */
