@@ -4,13 +4,13 @@ import io.rotamq.core.durable.RunRecord;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +34,12 @@ public final class KeyRuns {
     private final Map<Owner, PageRun> byOwner = new LinkedHashMap<>();
 
     /** In the order of reading. A recovered run of one key is here until its key is known. */
-    private final Deque<PageRun> shared = new ArrayDeque<>();
+    private final List<PageRun> shared = new ArrayList<>();
 
     private @Nullable PageRun handedOver;
+
+    /** Follows that run, with local messages that the previous owner did not accept. */
+    private @Nullable PageRun refused;
 
     /** Identifies how keys are derived; 0 if there are none. */
     private long rule;
@@ -106,10 +109,14 @@ public final class KeyRuns {
         queue.source(run, 0, 0);
     }
 
-    /** The run of mixed keys that is to be read next. */
-    public PageRun next() {
+    /**
+     * The run of mixed keys that is to be read next.
+     *
+     * @param awaitsHandOver whether more may be handed over, which later runs must not overtake
+     */
+    public PageRun next(boolean awaitsHandOver) {
         for (PageRun run : shared) {
-            if (!run.isEmpty()) {
+            if (!run.isEmpty() || (awaitsHandOver && run.equals(handedOver))) {
                 return run;
             }
         }
@@ -213,6 +220,17 @@ public final class KeyRuns {
         queue.source(run, HANDED_OVER, 0);
         handedOver = run;
         return run;
+    }
+
+    /** The run that directly follows the handed-over messages; created if necessary. */
+    public PageRun afterHandedOver() {
+        if (refused == null || refused.removed) {
+            PageRun before = Objects.requireNonNull(handedOver);
+            // Of two runs with the same rank, the older is restored first.
+            refused = queue.addRun(before.rank, 0, 0);
+            shared.add(shared.indexOf(before) + 1, refused);
+        }
+        return refused;
     }
 
     /** Deletes the run if it is empty and nothing more is appended to it. */

@@ -60,6 +60,9 @@ final class Backlog {
     /** Whether the owner shard lists the group among those with a backlog. */
     boolean listed;
 
+    /** Whether a previous owner of the key queues may still send older messages. */
+    boolean awaitsHandOver;
+
     /** The messages behind those here; null unless the backlog pages. */
     @Nullable BacklogPages pages;
 
@@ -169,9 +172,18 @@ final class Backlog {
      * arrival.
      */
     List<BacklogEntry> removeFresh(Predicate<BacklogEntry> which) {
+        return remove(false, which);
+    }
+
+    /** The same among the entries that were returned. */
+    List<BacklogEntry> removeReturned(Predicate<BacklogEntry> which) {
+        return remove(true, which);
+    }
+
+    private List<BacklogEntry> remove(boolean returned, Predicate<BacklogEntry> which) {
         List<BacklogEntry> all = new ArrayList<>();
         for (BacklogQueue queue : all()) {
-            List<BacklogEntry> taken = queue.isQos0() ? List.of() : queue.removeFresh(which);
+            List<BacklogEntry> taken = queue.isQos0() ? List.of() : queue.remove(returned, which);
             removed(queue, taken.size());
             all.addAll(taken);
         }

@@ -46,8 +46,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     private GroupPolicy policy;
     private long tailCost;
 
-    /** Whether the tail has had a message without a store id, which nothing may overtake. */
-    private boolean hadUnstored;
+    /** Whether the tail has had a message whose store id does not say that it belongs there. */
+    private boolean hadUnordered;
 
     /** The roster by which the runs of members were last checked. */
     private @Nullable Roster roster;
@@ -112,8 +112,9 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         if (backlog.policy().usesQos0Queue(entry.message())) {
             return false;
         }
-        hadUnstored |= entry.ref() == null;
-        if (!hadUnstored && !isBehind(entry, paged.boundary())) {
+        boolean behind = isBehind(entry, paged.boundary());
+        hadUnordered |= entry.ref() == null || (!behind && awaitsHandOver());
+        if (!hadUnordered && !behind) {
             return false;
         }
         paged.tail().add(entry);
@@ -195,14 +196,16 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     @Override
     public void refill() {
         followPolicy();
-        if (paged.messages() == 0 && (!pager.canSpill() || !exceedsMemory(group, budget, 2))) {
+        if (paged.messages() == 0
+                && !awaitsHandOver()
+                && (!pager.canSpill() || !exceedsMemory(group, budget, 2))) {
             paged.close();
             IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
             detach().forEach(entry -> admit(entry, ready));
             owner.dispatchLoaded(group, ready);
         } else {
             List.copyOf(runs.ofOwners()).forEach(this::request);
-            request(runs.next());
+            request(runs.next(backlog.awaitsHandOver));
         }
     }
 
@@ -297,7 +300,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     public void read(PageRun run, List<PageRecord> page) {
         followPolicy();
         runs.firstKey(run, policy.queueKey(pager.message(page.getFirst())));
-        if (run.key() == null && !run.equals(runs.next())) {
+        if (run.key() == null && !run.equals(runs.next(backlog.awaitsHandOver))) {
             return;
         }
         boolean full = !hasRoom(2);
@@ -388,6 +391,30 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         return runs.handedOver() != null;
     }
 
+    /** Whether more will be handed over, so that messages published here stay on disk. */
+    private boolean awaitsHandOver() {
+        return backlog.awaitsHandOver && isTakingOver();
+    }
+
+    /**
+     * Pages a returned message behind those that are being handed over, if it was published here
+     * and the previous owner did not accept it; otherwise false.
+     */
+    boolean deferRefused(BacklogEntry entry) {
+        boolean defers = awaitsHandOver() && wasRefused(entry);
+        if (defers) {
+            writeAll(List.of(entry), runs.afterHandedOver());
+        }
+        return defers;
+    }
+
+    private boolean wasRefused(BacklogEntry entry) {
+        return entry.message().arrival() >= 0
+                && entry.keyLock() == null
+                && entry.offer() == null
+                && isCommitted(entry);
+    }
+
     /** Pages a message that another node hands over, ahead of all that were published here. */
     void takeOver(BacklogEntry entry) {
         followPolicy();
@@ -403,6 +430,9 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
                 tailCost += BacklogEntry.cost(each.message());
             }
             run = runs.createHandedOver();
+            if (backlog.awaitsHandOver) {
+                backlog.removeReturned(this::wasRefused).forEach(this::deferRefused);
+            }
         }
         writeAll(List.of(entry), run);
         updateLimit(entry.message().size());

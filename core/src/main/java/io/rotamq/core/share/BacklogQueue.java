@@ -170,10 +170,10 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
         return removed;
     }
 
-    /** The same among the entries that no member has returned. */
-    List<BacklogEntry> removeFresh(Predicate<BacklogEntry> matches) {
+    /** The same among either the returned entries or the others, in no particular order. */
+    List<BacklogEntry> remove(boolean ofReturned, Predicate<BacklogEntry> matches) {
         List<BacklogEntry> removed = new ArrayList<>(0);
-        take(fresh, matches, removed);
+        take(ofReturned ? returned : fresh, matches, removed);
         return removed;
     }
 

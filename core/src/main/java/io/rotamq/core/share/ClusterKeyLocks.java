@@ -130,4 +130,25 @@ public final class ClusterKeyLocks {
     public boolean hasOlder(Group group, long arrival) {
         return group.backlog.hasOlder(arrival);
     }
+
+    /** Whether a message that had locked its key is back in the group's backlog. */
+    public boolean hasReturned(Group group) {
+        return hasOlder(group, Long.MIN_VALUE + 1);
+    }
+
+    /**
+     * Tells whether a previous owner may still send queued messages. While they are being paged, no
+     * newer message is loaded.
+     */
+    public void awaitHandOver(Group group, boolean awaits) {
+        group.backlog.awaitsHandOver = awaits;
+        if (group.backlog.pages != null) {
+            group.backlog.pages.schedule();
+        }
+    }
+
+    /** Whether handed-over messages are being paged, so that only they can be dispatched. */
+    public boolean isPagingHandOver(Group group) {
+        return group.backlog.pages != null && group.backlog.pages.isTakingOver();
+    }
 }

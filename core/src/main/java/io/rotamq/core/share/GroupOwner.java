@@ -212,6 +212,9 @@ public final class GroupOwner {
                 list(group);
                 continue;
             }
+            if (backlog.pages != null && backlog.pages.deferRefused(entry)) {
+                continue;
+            }
             backlog.returned(entry);
             if (entry.isOpen()) {
                 BacklogQueue queue = backlog.queueOf(entry.message());

@@ -274,6 +274,11 @@ public final class RemoteDeliveries {
         return inFlight(group).anyMatch(ToMember::isFromKeyQueue);
     }
 
+    /** Whether a message of the group that locks its key is unanswered. */
+    public boolean hasLockedMessages(Group group) {
+        return inFlight(group).anyMatch(each -> each.lock != null);
+    }
+
     /** Whether a message of the group is in flight and may still be returned. */
     public boolean hasInFlight(Group group) {
         return inFlight(group).findAny().isPresent();

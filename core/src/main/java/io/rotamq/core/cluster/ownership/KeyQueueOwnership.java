@@ -14,7 +14,6 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * key is dispatched twice or out of order while nodes join and leave gracefully. If an owner
  * crashes, the other nodes still report their locks; its queued messages remain on its disk.
  *
+ * <p>A paged backlog takes long to move, so its node reports the locks early as well. If no other
+ * node is awaited, the new owner then dispatches those messages as they arrive, but no newer ones.
+ *
  * <p>Covers the groups of one shard, and is owned by that shard.
  */
 public final class KeyQueueOwnership {
@@ -50,21 +52,19 @@ public final class KeyQueueOwnership {
 
     private static final long VERIFY_SOON_MILLIS = 1_000;
 
-    /** The most key locks reported in one frame. */
-    private static final int LOCKS_PER_FRAME = 500;
-
     /**
      * Greater than every arrival number, and constant, so that a second adopter keeps the order.
      */
     private static final long ALL_ARRIVALS = 1L << 58;
 
     private final LocalShard shard;
-    private final LocalNode node;
+
     private final Membership membership;
     private final Predicate<String> isRecovering;
     private final Link link;
     private final RemoteDeliveries deliveries;
     private final KeyQueueReceiver receiver;
+    private final KeyLockReporter reporter;
     private final Map<Group, OwnershipState> states = new LinkedHashMap<>();
 
     /** Unlock frames that the link had no room for. */
@@ -86,12 +86,13 @@ public final class KeyQueueOwnership {
             RemoteDeliveries deliveries,
             ForwardReceiver receiver) {
         this.shard = shard;
-        this.node = node;
+
         this.membership = membership;
         this.isRecovering = isRecovering;
         this.link = link;
         this.deliveries = deliveries;
         this.receiver = new KeyQueueReceiver(shard, link, receiver);
+        this.reporter = new KeyLockReporter(shard, node, link, deliveries);
     }
 
     private ClusterKeyLocks locks() {
@@ -162,8 +163,14 @@ public final class KeyQueueOwnership {
 
     private void forget(OwnershipState state) {
         states.remove(state.group);
+        endHandOver(state);
         detachFromOwner(state);
         resume(state);
+    }
+
+    private void endHandOver(OwnershipState state) {
+        state.sender = null;
+        locks().awaitHandOver(state.group, false);
     }
 
     /** Stops sending messages to the remote owner. */
@@ -198,6 +205,8 @@ public final class KeyQueueOwnership {
             state.requester = null;
             state.isOwner = true;
             state.group.setKeyOwner(null);
+            state.sender = null;
+            locks().awaitHandOver(state.group, true);
             startQuery(state);
         } else if (state.awaited.removeIf(
                 peer -> !peer.isLive() && !isAlwaysAwaited(peer, state))) {
@@ -234,6 +243,7 @@ public final class KeyQueueOwnership {
         state.round = ++rounds;
         state.adoptedBefore = state.adopted;
         state.adopted = new HashMap<>();
+        state.stillSending.clear();
         state.awaited.clear();
         state.awaited.addAll(state.group.isDurable() ? membership.liveOrLost() : membership.live());
         state.locksToVerify = locks().remoteLocks(state.group);
@@ -250,6 +260,9 @@ public final class KeyQueueOwnership {
     /** Handles a peer's report of the keys that its deliveries have locked. */
     public void locksReported(Peer peer, Group group, Frame.LanesHeld frame) {
         OwnershipState state = states.get(group);
+        if (state != null && frame.last() && peer.equals(state.sender)) {
+            endHandOver(state);
+        }
         if (state == null || frame.round() != state.round || !state.awaited.contains(peer)) {
             return;
         }
@@ -258,21 +271,35 @@ public final class KeyQueueOwnership {
         }
         if (frame.last()) {
             state.awaited.remove(peer);
-            state.adopted.put(peer.name(), frame.adopted());
-            finishRound(state);
+        } else if (frame.held().isEmpty()) {
+            state.stillSending.add(peer);
+        } else {
+            return;
         }
+        state.adopted.put(peer.name(), frame.adopted());
+        finishRound(state);
     }
 
     private void finishRound(OwnershipState state) {
-        if (state.isQuerying() || !state.isOwner) {
+        if (!state.isOwner || (state.isQuerying() && !awaitsOnlyBacklog(state))) {
             return;
         }
         if (state.paused && !state.adopted.equals(state.adoptedBefore)) {
             // A migrating session may have been missed by both its old and its new node's report.
             nextRound(state);
         } else {
+            state.sender = state.awaited.stream().findAny().orElse(null);
+            state.awaited.clear();
             applyReports(state);
         }
+    }
+
+    /** Whether all locks are known, and what remains to arrive follows what is here, per key. */
+    private boolean awaitsOnlyBacklog(OwnershipState state) {
+        return state.isUnsettled()
+                && state.awaited.size() == 1
+                && state.stillSending.containsAll(state.awaited)
+                && locks().isPagingHandOver(state.group);
     }
 
     private void applyReports(OwnershipState state) {
@@ -280,6 +307,7 @@ public final class KeyQueueOwnership {
         state.reportedLocks.keySet().removeAll(state.releasedLocks);
         state.reportedLocks.values().forEach(message -> locks().lockRemotely(state.group, message));
         boolean doubtful = locks().reconcile(state.locksToVerify, state.reportedLocks.keySet());
+        locks().awaitHandOver(state.group, state.sender != null);
         if (state.paused) {
             doubtful = true;
             resume(state);
@@ -288,7 +316,9 @@ public final class KeyQueueOwnership {
         state.reportedLocks.clear();
         state.releasedLocks.clear();
         state.locksToVerify = List.of();
-        state.nextVerification = shard.now() + (doubtful ? VERIFY_SOON_MILLIS : VERIFY_MILLIS);
+        state.nextVerification =
+                shard.now()
+                        + (doubtful || state.sender != null ? VERIFY_SOON_MILLIS : VERIFY_MILLIS);
     }
 
     /** Unlocks the key of a delivery that has ended on a peer. */
@@ -309,6 +339,9 @@ public final class KeyQueueOwnership {
             receiver.refuse(peer, frame);
         } else {
             receiver.accept(peer, state, frame);
+            if (state.paused && state.isQuerying()) {
+                finishRound(state); // the hand-over may have begun to page
+            }
         }
     }
 
@@ -324,8 +357,9 @@ public final class KeyQueueOwnership {
         if (state.isOwner) {
             state.isOwner = false;
             state.awaited.clear();
-            state.ownedUntil = state.paused ? state.ownedUntil : shard.nextArrival();
+            state.ownedUntil = state.isUnsettled() ? state.ownedUntil : shard.nextArrival();
         }
+        endHandOver(state);
         if (hasAdoptedQueues(state.group)) {
             state.ownedUntil = ALL_ARRIVALS;
         }
@@ -354,59 +388,9 @@ public final class KeyQueueOwnership {
         if (remote != null && remote.peer().equals(peer)) {
             state.requester = peer;
             state.requestRound = frame.round();
-            answer(state);
+            state.reportedEarly = false;
+            reporter.answer(state);
         }
-    }
-
-    /**
-     * Answers the owner's query once the local queues are handed over and every delivery dispatched
-     * from them is answered. A barrier through all shards comes first, so that their pending work
-     * is included in the report.
-     */
-    private void answer(OwnershipState state) {
-        if (!state.answering && isHandedOver(state)) {
-            state.answering = true;
-            node.afterAllShards(
-                    shard.index(),
-                    () -> {
-                        state.answering = false;
-                        Peer requester = state.requester;
-                        if (requester != null && isHandedOver(state)) {
-                            state.requester = null;
-
-                            reportLocks(requester, state);
-                        }
-                    });
-        }
-    }
-
-    private boolean isHandedOver(OwnershipState state) {
-        return !locks().hasOlder(state.group, state.ownedUntil)
-                && !deliveries.hasKeyQueueMessages(state.group);
-    }
-
-    private void reportLocks(Peer requester, OwnershipState state) {
-        assert !state.isOwner : "a node that answers a new owner has stopped dispatching";
-        List<Carried> held = new ArrayList<>();
-        for (Message message : locks().lockedLocally(state.group)) {
-            held.add(Carried.withoutPayload(message, shard.now()));
-        }
-        String group = state.group.toString();
-        long adopted = locks().adopted(state.group);
-        int from = 0;
-        for (; held.size() - from > LOCKS_PER_FRAME; from += LOCKS_PER_FRAME) {
-            List<Carried> chunk = List.copyOf(held.subList(from, from + LOCKS_PER_FRAME));
-            if (link.send(
-                            requester.name(),
-                            new Frame.LanesHeld(group, state.requestRound, adopted, chunk, false))
-                    != Link.Sent.QUEUED) {
-                return; // the owner repeats its query
-            }
-        }
-        List<Carried> rest = List.copyOf(held.subList(from, held.size()));
-        link.send(
-                requester.name(),
-                new Frame.LanesHeld(group, state.requestRound, adopted, rest, true));
     }
 
     /** Tells the remote owner that a local delivery has ended and its key is unlocked. */
@@ -452,12 +436,13 @@ public final class KeyQueueOwnership {
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.requester != null) {
-            answer(state);
+            reporter.answer(state);
         } else if (state.isQuerying()) {
             if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS
                     && state.awaited.stream().noneMatch(peer -> isAlwaysAwaited(peer, state))) {
                 shard.meter().count(Counter.CLUSTER_LANES_UNHEARD);
                 state.awaited.clear();
+                state.sender = null;
                 state.locksToVerify = List.of();
                 applyReports(state);
             } else if (now - state.querySentAt >= RETRY_MILLIS) {
@@ -472,7 +457,7 @@ public final class KeyQueueOwnership {
     private void verifyLocks(OwnershipState state, long now) {
         if (now >= state.nextVerification) {
             state.nextVerification = now + VERIFY_SOON_MILLIS;
-            if (!locks().remoteLocks(state.group).isEmpty()) {
+            if (state.sender != null || !locks().remoteLocks(state.group).isEmpty()) {
                 startQuery(state);
             }
         }

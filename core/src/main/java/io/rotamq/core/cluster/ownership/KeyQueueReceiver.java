@@ -61,8 +61,8 @@ final class KeyQueueReceiver {
     void accept(Peer peer, OwnershipState state, Frame.Lane frame) {
         Group group = state.group;
         boolean fresh = frame.seniority() == Frame.Lane.NEW;
-        // New messages wait at their sender while the group is paused: the owner may change again.
-        if ((fresh && state.paused)
+        // New messages wait at their sender during a hand-over: the owner may change again.
+        if ((fresh && state.isUnsettled())
                 || (frame.after() != 0 && !peer.duplicates().isAccepted(frame.after()))) {
             refuse(peer, frame);
             state.peersWithoutCredit.add(peer);
@@ -106,8 +106,11 @@ final class KeyQueueReceiver {
         long identity = pending.message().identity();
         ClusterKeyLocks locks = shard.groups().keyLocks();
         boolean held = locks.isLocked(state.group, identity);
-        state.deliveryEnded(identity);
-        if (state.paused) {
+        if (held || seniority >= Frame.Lane.RETURNED - 1) {
+            // Recording the others too would take memory for every message of a paged backlog.
+            state.deliveryEnded(identity);
+        }
+        if (state.isUnsettled()) {
             // The time-out restarts as long as the previous owner's messages keep arriving.
             state.queryStartedAt = shard.now();
         }
@@ -160,7 +163,9 @@ final class KeyQueueReceiver {
      * The credit to grant. Without credit, messages queue at the peer, which slows its publishers.
      */
     private int credit(OwnershipState state, Peer peer) {
-        if (state.paused || !isAboveHighWater(state.group) || takesAllFrom(peer, state.group)) {
+        if (state.isUnsettled()
+                || !isAboveHighWater(state.group)
+                || takesAllFrom(peer, state.group)) {
             return RemoteSession.KEY_QUEUE_WINDOW;
         }
         state.peersWithoutCredit.add(peer);
@@ -182,7 +187,7 @@ final class KeyQueueReceiver {
     /** Sends new credit to the peers that were refused, once the backlog has shrunk. */
     void sendCreditUpdates(OwnershipState state) {
         Group group = state.group;
-        if (state.peersWithoutCredit.isEmpty()) {
+        if (state.peersWithoutCredit.isEmpty() || state.sender != null) {
             return;
         }
         boolean high = isAboveHighWater(group);

@@ -32,6 +32,12 @@ final class OwnershipState {
     /** Peers that have not answered the current query; empty if no query is running. */
     final Set<Peer> awaited = new LinkedHashSet<>(0);
 
+    /** The awaited peers that have reported their locks, but are still sending their backlog. */
+    final Set<Peer> stillSending = new LinkedHashSet<>(0);
+
+    /** The previous owner whose backlog is dispatched as it arrives; otherwise null. */
+    @Nullable Peer sender;
+
     /** The number of the current query, which identifies stale answers. */
     long round;
 
@@ -70,6 +76,9 @@ final class OwnershipState {
      */
     long ownedUntil;
 
+    /** Whether the locks were reported for the latest query, ahead of its final answer. */
+    boolean reportedEarly;
+
     /** Whether the barrier that precedes the answer is running. */
     boolean answering;
 
@@ -82,6 +91,11 @@ final class OwnershipState {
         return remoteOwner == null
                 ? requester == null
                 : !isOwner && (requester == null || requester.equals(remoteOwner.peer()));
+    }
+
+    /** Whether older messages may still arrive, so that new ones must wait. */
+    boolean isUnsettled() {
+        return paused || sender != null;
     }
 
     boolean isQuerying() {
