@@ -224,6 +224,11 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     @Override
     public long wanted(PageRun run) {
         Object key = run.key();
+        boolean manyKeys = key == null || key instanceof KeyRuns.Owner;
+        if (manyKeys && backlog.retrying() > 0 && holdsTooMuch()) {
+            // Delayed messages leave the window, and would draw the whole backlog into memory.
+            return 0;
+        }
         if (key == null) {
             boolean refills = hasRoom(2) && runs.ofOwners().stream().allMatch(PageRun::isEmpty);
             return refills || (canPass() && (hasFewKeys() || hasIdleMemberWithoutRun()))
@@ -259,17 +264,17 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
 
     /**
      * Whether reading may continue although the window is full. Only messages for idle members are
-     * then loaded, but those can pile up too, for example while they await a retry.
+     * then loaded; they can pile up if they are too large for their owner.
      */
     private boolean canPass() {
         if (!runs.hasKeys() || !group.isConsuming() || group.isPaused() || !pager.canSpill()) {
             return false;
         }
-        return hasFewKeys()
-                || hasRoom(0.5)
-                || (runs.hasOwners()
-                        && (!budget.isMemoryShort()
-                                || group.quota.held() - tailCost <= 2 * budget.residentBytes()));
+        return hasFewKeys() || hasRoom(0.5) || (runs.hasOwners() && !holdsTooMuch());
+    }
+
+    private boolean holdsTooMuch() {
+        return budget.isMemoryShort() && group.quota.held() - tailCost > 2 * budget.residentBytes();
     }
 
     private boolean hasFewKeys() {

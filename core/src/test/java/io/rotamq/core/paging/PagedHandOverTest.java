@@ -93,6 +93,12 @@ class PagedHandOverTest {
                 if (i % 8 == 0) {
                     world.settle();
                 }
+                if (i == BACKLOG / 20) {
+                    // The other worker's messages move to a run of their own.
+                    workers.getFirst().unstuck();
+                    world.pass(100);
+                    workers.getFirst().stuck();
+                }
             }
             world.pass(100);
             collect();
