@@ -20,7 +20,7 @@ public interface Recipient {
         return null;
     }
 
-    /** Whether the session's node has left the cluster: it only keeps its group from ending. */
+    /** Whether it is a {@link Placeholder}. */
     default boolean isPlaceholder() {
         return false;
     }
@@ -49,4 +49,45 @@ public interface Recipient {
 
     /** Whether the delivery stays within the Maximum Packet Size of the connected client. */
     boolean fits(Message message, Grant grant);
+
+    /**
+     * Only keeps its group from ending. It is never chosen: its window stays closed and nothing can
+     * be queued for it. Internal.
+     */
+    record Placeholder(@Nullable String node, String clientId, boolean isDurable, Window window)
+            implements Recipient {
+        public Placeholder(@Nullable String node, String clientId, boolean isDurable) {
+            this(node, clientId, isDurable, new Window());
+        }
+
+        @Override
+        public int shard() {
+            return -1;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return false;
+        }
+
+        @Override
+        public boolean isPlaceholder() {
+            return true;
+        }
+
+        @Override
+        public boolean isOnline() {
+            return false;
+        }
+
+        @Override
+        public boolean isPersistent() {
+            return false;
+        }
+
+        @Override
+        public boolean fits(Message message, Grant grant) {
+            return true;
+        }
+    }
 }

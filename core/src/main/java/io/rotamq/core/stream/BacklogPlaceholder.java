@@ -1,11 +1,9 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.flow.Window;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -34,7 +32,7 @@ final class BacklogPlaceholder {
                 host.routes()
                         .admit(
                                 group,
-                                new NoSession(new Window()),
+                                new Recipient.Placeholder(null, "", false),
                                 Grant.of(1, false, false, 0, 0),
                                 KeyFilter.of(List.of()),
                                 added -> added.group().members().admit(added, Roster.ELSEWHERE));
@@ -68,43 +66,5 @@ final class BacklogPlaceholder {
     private boolean isNeeded() {
         return host.routes().sources().feeds(member.group().toString())
                 && (draining.getAsBoolean() || member.group().pending() > 0);
-    }
-
-    /** Never chosen: its window stays closed and nothing can be queued for it. */
-    private record NoSession(Window window) implements Recipient {
-        @Override
-        public String clientId() {
-            return "";
-        }
-
-        @Override
-        public int shard() {
-            return -1;
-        }
-
-        @Override
-        public boolean isLocal() {
-            return false;
-        }
-
-        @Override
-        public boolean isPlaceholder() {
-            return true;
-        }
-
-        @Override
-        public boolean isOnline() {
-            return false;
-        }
-
-        @Override
-        public boolean isPersistent() {
-            return false;
-        }
-
-        @Override
-        public boolean fits(Message message, Grant grant) {
-            return true;
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.flow.Window;
 import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
@@ -9,7 +8,6 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -65,8 +63,8 @@ public final class PlaceholderMembers {
                 node.routes()
                         .admit(
                                 filter,
-                                new OfflineSession(
-                                        key.node(), key.clientId(), record.durable(), new Window()),
+                                new Recipient.Placeholder(
+                                        key.node(), key.clientId(), record.durable()),
                                 Grant.of(record.qos(), false, false, 0, 0),
                                 KeyFilter.of(record.keys()),
                                 added ->
@@ -161,40 +159,6 @@ public final class PlaceholderMembers {
         @Override
         public void failed(String reason) {
             deleting = false;
-        }
-    }
-
-    /** Never chosen: its window stays closed and nothing can be queued for it. */
-    private record OfflineSession(String node, String clientId, boolean isDurable, Window window)
-            implements Recipient {
-        @Override
-        public int shard() {
-            return -1;
-        }
-
-        @Override
-        public boolean isLocal() {
-            return false;
-        }
-
-        @Override
-        public boolean isPlaceholder() {
-            return true;
-        }
-
-        @Override
-        public boolean isOnline() {
-            return false;
-        }
-
-        @Override
-        public boolean isPersistent() {
-            return false;
-        }
-
-        @Override
-        public boolean fits(Message message, Grant grant) {
-            return true;
         }
     }
 }
