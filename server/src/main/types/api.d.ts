@@ -102,6 +102,7 @@ declare namespace Api {
     disk?: Disk;
     members: Member[];
     settings: object;
+    "lifted-limits": string[];
     strategies: string[];
     "read-only": string | null;
     jobs: Job[];

@@ -268,6 +268,7 @@ components:
       required: [settings, strategies, read-only, members, jobs, cursors]
       properties:
         settings: {$ref: "#/components/schemas/GroupSettings"}
+        lifted-limits: {type: array, description: The keys of the default limits in settings that do not hold while the backlog is on disk, items: {type: string}}
         strategies: {type: array, description: The values that strategy may take, items: {type: string}}
         read-only: {type: [string, "null"], description: Why its options cannot be changed here}
         members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}

@@ -111,7 +111,9 @@ function groupStats(group, rate) {
 
 /** @param {Api.Group} group */
 function details(group) {
-  const options = card("Options in force", optionList(GROUP_OPTIONS, flatten(group.settings)));
+  const values = flatten(group.settings);
+  for (const key of group["lifted-limits"]) values[key] = "lifted while on disk";
+  const options = card("Options in force", optionList(GROUP_OPTIONS, values));
   return [
     group.stream && [
       jobsCard(group.jobs, group.stream),

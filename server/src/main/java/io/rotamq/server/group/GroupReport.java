@@ -113,7 +113,9 @@ final class GroupReport {
         }
         boolean inFile =
                 stream != null && groups.streams().isInFile(stream.name(), name.subscription());
+        boolean pages = view.at("/disk/quota").asLong(0) > 0;
         return view.putPOJO("settings", group.options())
+                .putPOJO("lifted-limits", pages ? group.defaultLimits() : List.of())
                 .putPOJO("strategies", GroupState.strategies(status != null))
                 .put(
                         "read-only",

@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.Tally;
@@ -11,6 +12,7 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.sharing.SharingRules;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +124,20 @@ record GroupState(
         options.keySet().removeAll(Set.of("share", "filter", "type", "start"));
         options.put("paused", paused());
         return options;
+    }
+
+    /** The keys of the default limits that do not hold while a plain backlog is on disk. */
+    List<String> defaultLimits() {
+        return Arrays.stream(BacklogLimit.values())
+                .filter(limit -> status == null && !settings.backlog().fixed().contains(limit))
+                .map(
+                        limit ->
+                                switch (limit) {
+                                    case MESSAGES -> "backlog.max-messages";
+                                    case BYTES -> "backlog.max-bytes";
+                                    case KEY_MESSAGES -> "backlog.max-lane-messages";
+                                })
+                .toList();
     }
 
     /** The values that {@code strategy} may take. */
