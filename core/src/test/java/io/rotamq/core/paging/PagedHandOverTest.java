@@ -47,6 +47,8 @@ class PagedHandOverTest {
         private final boolean adopted;
         private final ClusterWorld world;
         private final String owner = RendezvousHash.owner(GROUP, NODES);
+        private final List<String> others =
+                NODES.stream().filter(each -> !each.equals(owner)).toList();
         private final List<ClusterClient> workers = new ArrayList<>();
         private final List<ClusterClient> publishers = new ArrayList<>();
 
@@ -66,7 +68,7 @@ class PagedHandOverTest {
                     new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, adopted);
             NODES.forEach(world::start);
             world.pass(1_100);
-            for (String node : NODES.stream().filter(each -> !each.equals(owner)).toList()) {
+            for (String node : others) {
                 workers.add(connect(node, "worker-" + node, 3_600).subscribe(GROUP, 1).stuck());
                 publishers.add(connect(node, "publisher-" + node, 0));
             }
@@ -151,6 +153,13 @@ class PagedHandOverTest {
                 box.shard(1).tick();
             }
             world.work(20 + random.nextInt(60));
+            // The simulated link serves one stream at a time, so the busy pair must let others by.
+            String successor = RendezvousHash.owner(GROUP, others);
+            world.links.hold(owner, successor);
+            world.links.hold(successor, owner);
+            world.work(4);
+            world.links.release(owner, successor);
+            world.links.release(successor, owner);
             if (turn > 3) {
                 work();
             }
