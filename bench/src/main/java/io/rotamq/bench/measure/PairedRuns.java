@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * Measures a small difference in CPU per operation. Two sides take many short turns, and each pair
- * of turns gives one ratio, so that drift cancels and the ratios show their own uncertainty.
+ * of figures gives one ratio, so that drift cancels and the ratios show their own uncertainty.
  */
 public final class PairedRuns {
     /** How long a turn should take. */
     public static final int RUN_MILLIS = 60;
 
-    private static final int PAIRS_PER_ROUND = 8;
+    private static final int PAIRS_PER_ROUND = 4;
 
     /** A broker and its load, as {@link Harness#run} takes it. */
     public record Side(Node node, String load) {}
@@ -83,10 +83,10 @@ public final class PairedRuns {
         return String.format(Locale.ROOT, "%+.1f", percent);
     }
 
-    /** Each side goes first in every other pair. */
+    /** A pair is four turns, in which each side follows itself once and the other side once. */
     private static List<Pair> round(Harness harness, Side first, Side second) throws IOException {
         List<Side> order = new ArrayList<>();
-        while (order.size() < 2 * harness.scaled(PAIRS_PER_ROUND)) {
+        while (order.size() < 4 * harness.scaled(PAIRS_PER_ROUND)) {
             order.addAll(List.of(first, second, second, first));
         }
         List<Sample> samples = new ArrayList<>();
@@ -102,8 +102,10 @@ public final class PairedRuns {
             harness.verify(order.get(i).node(), order.get(i).load(), samples.get(i).result());
         }
         for (int i = 0; i < order.size(); i += 4) {
-            pairs.add(new Pair(samples.get(i).cpu(), samples.get(i + 1).cpu()));
-            pairs.add(new Pair(samples.get(i + 3).cpu(), samples.get(i + 2).cpu()));
+            pairs.add(
+                    new Pair(
+                            (samples.get(i).cpu() + samples.get(i + 3).cpu()) / 2,
+                            (samples.get(i + 1).cpu() + samples.get(i + 2).cpu()) / 2));
         }
         return pairs;
     }

@@ -85,7 +85,7 @@ final class AccessTables {
 
     private static void compareConnects(Harness harness, String compared, Node first, Node second)
             throws IOException {
-        String load = "conn --hold 0 --connections " + harness.scaled(1_000);
+        String load = "conn --hold 0 --connections " + harness.scaled(2_000);
         PairedRuns.compare(
                 harness, "Connects", compared, new Side(first, load), new Side(second, load));
         first.kill();
