@@ -98,7 +98,7 @@ public final class ClusterShard {
     }
 
     /** Sends a message once to each node in the bit set, for its plain subscribers. */
-    public void forwardPlain(long peers, Message message) {
+    public void forwardPlain(long peers, Message message, boolean fromClient) {
         long stored = message.stored() == null ? 0 : storedCopies(peers, message);
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
@@ -106,7 +106,7 @@ public final class ClusterShard {
                 plainForwarder.send(
                         peer,
                         message,
-                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0);
+                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0, fromClient);
             }
         }
     }

@@ -98,7 +98,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             return;
         }
         boolean storesPacketId = publish.qos() == 2 && peer.session().isDurable();
-        switch (pipeline.publish(publish, peer.publisher, storesPacketId)) {
+        switch (pipeline.publishFromClient(publish, peer.publisher, storesPacketId)) {
             case Accepted accepted -> accepted(publish, accepted);
             case Refused refused -> refused(publish, refused);
         }

@@ -167,8 +167,7 @@ public final class ShardPresence {
                 };
         switch (pipeline.publish(
                 new Publish(topic, payload, qos, false, false, 0, -1, Publish.NO_PROPERTIES),
-                publisher,
-                false)) {
+                publisher)) {
             case PublishResult.Refused why -> refused.accept(why);
             case PublishResult.Accepted accepted ->
                     accepted.whenSettled(

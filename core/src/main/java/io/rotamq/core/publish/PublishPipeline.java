@@ -29,7 +29,9 @@ public final class PublishPipeline {
     private final Persistence persistence;
     private final FanOut fanOut;
 
-    public PublishPipeline(
+    private enum Source { BROKER, CLIENT, CLIENT_WITH_STORED_PACKET_ID }
+
+public PublishPipeline(
             EventLoop loop,
             MessageSequence sequence,
             MatchCache matches,
@@ -49,17 +51,22 @@ public final class PublishPipeline {
     /**
      * Publishes a message. The caller must {@linkplain PendingCommit#submit submit} the result's
      * commit, if it has one.
-     *
-     * @param storesPacketId whether it is a QoS 2 publish of a persistent session
-     */
-    public PublishResult publish(Publish publish, Publisher publisher, boolean storesPacketId) {
-        // Match first: admission depends on who would have to queue the message.
-        return publish(matches.match(publish.topic()), publish, publisher, storesPacketId);
-    }
+ */
+public PublishResult publish(Publish publish, Publisher publisher) {
+// Match first: admission depends on who would have to queue the message.
+return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER); }
+
+/**
+ * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged.
+ *
+ * @param storesPacketId whether it is a QoS 2 publish of a persistent session
+ */
+public PublishResult publishFromClient(Publish publish, Publisher publisher, boolean storesPacketId) {
+return publish(matches.match(publish.topic()), publish, publisher, storesPacketId ? Source.CLIENT_WITH_STORED_PACKET_ID : Source.CLIENT); }
 
     /** The same for a dead letter, which must not return to the group that gave it up. */
     PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
-        return publish(matches.match(publish.topic()).without(group), publish, publisher, false);
+        return publish(matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
     }
 
     /**
@@ -73,10 +80,7 @@ public final class PublishPipeline {
                 return group.hasRoomFor(new Message(publish, publisher, 0, 0))
                         ? publish(
                                 new Routes.Match(0, 0, new Group[] {group}),
-                                null,
-                                publish,
-                                publisher,
-                                false)
+                                null, publish, publisher, Source.BROKER)
                         : Refused.BACKLOG_FULL;
             }
         }
@@ -84,26 +88,20 @@ public final class PublishPipeline {
     }
 
     private PublishResult publish(
-            Routes.Match match, Publish publish, Publisher publisher, boolean storesPacketId) {
+            Routes.Match match, Publish publish, Publisher publisher, Source source) {
         Stream stream = streams.match(publish.topic());
         return publish(
                 stream == null ? match : stream.liveRoutes(match),
-                stream,
-                publish,
-                publisher,
-                storesPacketId);
+                stream, publish, publisher, source);
     }
 
     private PublishResult publish(
             Routes.Match match,
-            @Nullable Stream stream,
-            Publish publish,
-            Publisher publisher,
-            boolean storesPacketId) {
+            @Nullable Stream stream, Publish publish, Publisher publisher, Source source) {
 
         Message message = sequence.next(publish, publisher, loop.now());
         long storedCopies = fanOut.storedCopies(match, message);
-        boolean mustStore = storesPacketId || stream != null || storedCopies != 0;
+        boolean mustStore = source == Source.CLIENT_WITH_STORED_PACKET_ID || stream != null || storedCopies != 0;
 
         // Admit: a refused message has no effect.
         Refused refused =
@@ -137,7 +135,7 @@ public final class PublishPipeline {
             return Accepted.of(false, List.of(), commit, null);
         }
         fanOut.toShards(match, message, posted);
-        fanOut.toPeers(match, message);
+        fanOut.toPeers(match, message, source != Source.BROKER);
         List<Backpressure> brakes = fanOut.toGroups(match, message, commit != null);
         PendingRemoteAck remoteAcks = fanOut.finish();
 
@@ -155,7 +153,7 @@ public final class PublishPipeline {
 
     /** Publishes a message that needs no acknowledgement, such as a will. */
     public PublishResult publishUnacknowledged(Publish publish, Publisher publisher) {
-        PublishResult result = publish(publish, publisher, false);
+        PublishResult result = publish(publish, publisher);
         if (result instanceof Accepted accepted && accepted.commit() != null) {
             accepted.commit().submit();
         }

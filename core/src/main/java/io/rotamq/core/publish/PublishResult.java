@@ -67,7 +67,7 @@ public sealed interface PublishResult {
         }
 
         public boolean hasFailed() {
-            return commit != null && commit.hasFailed();
+            return (commit != null && commit.hasFailed()) || (remoteAcks != null && remoteAcks.hasFailed());
         }
     }
 

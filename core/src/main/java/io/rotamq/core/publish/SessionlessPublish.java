@@ -66,7 +66,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         }
         meter.count(Counter.SUBMITTED);
         meter.add(Counter.BYTES_RECEIVED, publish.payload().length);
-        switch (pipeline.publish(publish, publisher, false)) {
+        switch (pipeline.publish(publish, publisher)) {
             case Accepted accepted -> await(accepted, publish.qos());
             case Refused refused -> refuse(refused);
         }

@@ -128,7 +128,13 @@ abstract sealed class PendingForward {
     static final class ToNode extends PendingForward {
         boolean sent;
 
-        /** Null if the copy is only in memory. */
+        /** Whether it is kept until the peer confirms it, however long that takes. */
+boolean durable;
+
+/** The acknowledgement that must wait until this copy is committed, here or at the peer. */
+@Nullable PendingRemoteAck withheld;
+
+/** Null if the copy is only in memory. */
         @Nullable MessageRef ref;
 
         /** When the message was last sent. */
@@ -137,5 +143,11 @@ abstract sealed class PendingForward {
         ToNode(long id, Peer peer, Message message) {
             super(id, peer, message);
         }
+
+void endWithholding(boolean committed) {
+PendingRemoteAck ack = withheld;
+withheld = null;
+if (ack != null) { ack.commitEnded(committed); }
+}
     }
 }

@@ -4,12 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answers from other nodes that a publish's acknowledgement waits for. It is settled when every
- * forwarded copy is answered or queued in a backlog, or at the deadline. Owned by the publisher's
+ * forwarded copy is answered or queued in a backlog, or at the deadline; but never before its {@link DeferredCopies} are committed. Owned by the publisher's
  * shard.
  */
 public final class PendingRemoteAck {
     private final long deadline;
     private int unanswered;
+private int uncommitted;
+private boolean failed;
     private boolean expired;
     private @Nullable Runnable onSettled;
 
@@ -19,8 +21,10 @@ public final class PendingRemoteAck {
 
     /** Whether the acknowledgement may be sent. */
     public boolean isSettled() {
-        return expired || unanswered == 0;
-    }
+        return uncommitted == 0 && (expired || unanswered == 0); }
+
+/** Whether the store failed to commit a deferred copy. */
+public boolean hasFailed() { return failed; }
 
     /** Sets the action to run when it is settled. */
     public void whenSettled(Runnable action) {
@@ -31,13 +35,17 @@ public final class PendingRemoteAck {
         unanswered++;
     }
 
-    void answered() {
+    void awaitCommit() { uncommitted++; }
+
+void commitEnded(boolean committed) { uncommitted--; failed |= !committed; settle(); }
+
+void answered() {
         assert unanswered > 0 : "each forwarded copy is answered once";
         unanswered--;
         settle();
     }
 
-    /** Settles it if the deadline has passed; true if that happened now. */
+    /** Stops waiting for answers if the deadline has passed; true if that happened now. */
     boolean expire(long now) {
         if (isSettled() || now < deadline) {
             return false;

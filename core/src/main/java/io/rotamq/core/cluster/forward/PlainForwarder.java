@@ -1,5 +1,7 @@
 package io.rotamq.core.cluster.forward;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.rotamq.core.cluster.forward.PendingForward.ToNode;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.ForwardKey;
@@ -30,8 +32,7 @@ import java.util.stream.Stream;
  * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
  * when the link to the same process comes back. Owned by the publisher's shard.
  *
- * <p>Between replicated nodes, copies for persistent subscribers are stored with the publish and
- * resent to whichever process has the peer's store, for as long as it takes.
+ * <p>Between replicated nodes, copies for persistent subscribers are stored, at once or as {@link DeferredCopies}, and resent to whichever process has the peer's store, for as long as it takes.
  */
 public final class PlainForwarder {
     private static final String UNREACHABLE = "the node cannot be reached";
@@ -54,11 +55,12 @@ public final class PlainForwarder {
         /** Waiting for a commit or for room in {@link #inFlight}; with replication only. */
         final Deque<ToNode> queued = new ArrayDeque<>(0);
 
-        /** The stored copies among those in flight and those queued, in order. */
+        /** The stored and deferred copies among those in flight and those queued, in order. */
         final SequencedSet<ToNode> stored = new LinkedHashSet<>();
 
         final Deque<Barrier> barriers = new ArrayDeque<>(0);
         final String recordKey;
+final DeferredCopies deferred;
         long storedBytes;
 
         /** The peer's process that the link last connected to. */
@@ -78,6 +80,7 @@ public final class PlainForwarder {
         PeerQueue(Peer peer) {
             this.peer = peer;
             this.recordKey = new ForwardKey(peer.name(), 0, "").text();
+this.deferred = new DeferredCopies(recordKey);
         }
 
         int size() {
@@ -139,16 +142,17 @@ public final class PlainForwarder {
         }
     }
 
-    private void addStored(PeerQueue queue, Message message, MessageRef ref) {
+    private ToNode addStored(PeerQueue queue, Message message, @Nullable MessageRef ref) {
         ToNode copy = new ToNode(ids.next(), queue.peer, message);
         copy.ref = ref;
+copy.durable = true;
         queue.stored.add(copy);
         queue.storedBytes += message.size();
         shard.memory().charge(message.size());
         enqueue(queue, copy);
-    }
+return copy; }
 
-    private void enqueue(PeerQueue queue, ToNode copy) {
+private void enqueue(PeerQueue queue, ToNode copy) {
         queue.queued.add(copy);
         if (queue.up) {
             remoteAcks.track(copy, shard.now());
@@ -182,7 +186,13 @@ public final class PlainForwarder {
         return created;
     }
 
-    public void send(Peer peer, Message message, boolean store) {
+    /**
+ * Forwards a copy.
+ *
+ * @param store whether the peer is replicated and may have a persistent subscriber
+ * @param fromClient whether the publisher sends it again unless it gets an acknowledgement
+ */
+public void send(Peer peer, Message message, boolean store, boolean fromClient) {
         shard.meter().tracer().hop(TraceEvent.Step.FORWARD, message, peer.name(), null, null);
         PeerQueue queue = queue(peer);
         if (message.qos() == 0) {
@@ -191,9 +201,7 @@ public final class PlainForwarder {
         }
         MessageStore messageStore = store ? shard.messageStore() : null;
         if (messageStore != null) {
-            MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
-            ref.backlogRecord(false).put(messageStore.journal().record());
-            addStored(queue, message, ref);
+            sendDurable(queue, message, messageStore, fromClient);
             return;
         }
         long now = shard.now();
@@ -227,7 +235,22 @@ public final class PlainForwarder {
         }
     }
 
-    private void sendOnce(Peer peer, PeerQueue queue, Message message) {
+    private void sendDurable(PeerQueue queue, Message message, MessageStore messageStore, boolean fromClient) {
+if (fromClient && message.qos() == 1 && queue.up) {
+ToNode copy = addStored(queue, message, null);
+copy.withheld = Objects.requireNonNull(copy.remoteAck);
+copy.withheld.awaitCommit();
+queue.deferred.add(copy, messageStore, shard.now());
+return;
+}
+// After a crash, this copy must not overtake earlier ones.
+queue.deferred.storeAll();
+MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
+ref.backlogRecord(false).put(messageStore.journal().record());
+addStored(queue, message, ref);
+}
+
+private void sendOnce(Peer peer, PeerQueue queue, Message message) {
         Frame frame = new Frame.Plain(Frame.UNANSWERED, Carried.of(message, shard.now()));
         if (queue.up && link.send(peer.name(), frame) == Link.Sent.QUEUED) {
             shard.meter().count(Counter.CLUSTER_PLAIN);
@@ -280,12 +303,12 @@ public final class PlainForwarder {
     }
 
     private void release(PeerQueue queue, ToNode copy) {
-        if (copy.ref == null) {
-            queue.bytes -= copy.message.size();
+        if (!copy.durable) { queue.bytes -= copy.message.size();
         } else {
             queue.stored.remove(copy);
             queue.storedBytes -= copy.message.size();
-            shard.drop(copy.ref);
+            queue.deferred.remove(copy);
+if (copy.ref != null) { shard.drop(copy.ref); }
             long oldest = queue.stored.isEmpty() ? Long.MAX_VALUE : queue.stored.getFirst().id;
             while (!queue.barriers.isEmpty() && queue.barriers.element().id() < oldest) {
                 queue.barriers.remove().action().run();
@@ -293,13 +316,14 @@ public final class PlainForwarder {
         }
         assert queue.bytes >= 0 && queue.storedBytes >= 0 : "a copy is released once";
         shard.memory().release(copy.message.size());
-        copy.releaseAck();
+copy.endWithholding(true);
+copy.releaseAck();
     }
 
     public void tick(long now, boolean peersKnown) {
         for (PeerQueue queue : queues.values()) {
-            if (queue.up) {
-                resendOverdue(queue, now);
+            if (queue.up) { queue.deferred.storeIfOverdue(now);
+resendOverdue(queue, now);
                 if (queue.stalled) {
                     sendUnsent(queue);
                 }
@@ -343,7 +367,7 @@ public final class PlainForwarder {
 
     private void dropUnstored(PeerQueue queue) {
         if (queue.bytes > 0) {
-            drop(queue, each -> each.ref == null, UNREACHABLE);
+            drop(queue, each -> !each.durable, UNREACHABLE);
         }
         queue.stalled = false;
     }
@@ -371,7 +395,8 @@ public final class PlainForwarder {
             queue.up = false;
             queue.downSince = shard.now();
         }
-        for (ToNode copy : queue.inFlight.values()) {
+        queue.deferred.storeAll();
+for (ToNode copy : queue.inFlight.values()) {
             copy.sent = false;
             copy.releaseAck();
         }
@@ -390,7 +415,7 @@ public final class PlainForwarder {
         if (queue.incarnation != incarnation) {
             queue.incarnation = incarnation;
             queue.inFlight.values().stream()
-                    .filter(each -> each.ref != null)
+                    .filter(each -> each.durable)
                     .forEach(each -> countPossibleDuplicate(each.message));
         }
         sendUnsent(queue);
