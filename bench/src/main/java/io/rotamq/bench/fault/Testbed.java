@@ -33,6 +33,7 @@ final class Testbed {
             """
             -Xmx512m -Xmn48m -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:-UsePerfData
             -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3
+            -XX:CompileCommand=CompileThresholdScaling,*::*,1.0
             -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote
             """;
 
