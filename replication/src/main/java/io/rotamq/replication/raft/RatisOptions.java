@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import org.apache.ratis.RaftConfigKeys;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -23,6 +24,9 @@ final class RatisOptions {
 
     static RaftProperties properties(RaftEndpoint endpoint) {
         RaftProperties properties = new RaftProperties();
+RaftConfigKeys.Rpc.setType(properties, new GrpcRpcType());
+
+
         GrpcConfigKeys.Server.setHost(properties, endpoint.host());
         GrpcConfigKeys.Server.setPort(properties, endpoint.port());
         timing(properties);
@@ -56,7 +60,9 @@ final class RatisOptions {
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         Log.setSegmentCacheNumMax(properties, 1);
-        // Commit indexes in the log would double the syncs.
+        // A follower appends on the thread that received the entries, instead of passing two others.
+Log.setAppendEntriesComposeEnabled(properties, false);
+// Commit indexes in the log would double the syncs.
         Log.setLogMetadataEnabled(properties, false);
         // Ratis purges what every peer has; Replica.purgeLog also what a dead follower lacks.
         Log.setPurgeUptoSnapshotIndex(properties, false);

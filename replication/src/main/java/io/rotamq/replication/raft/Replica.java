@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -242,8 +243,15 @@ public final class Replica {
                         moved ->
                                 moved || !isLeader()
                                         ? CompletableFuture.completedFuture(moved)
-                                        : submit(Command.NO_OP).thenApply(_ -> false));
-    }
+                                        : resumeAfterFailedTransfer()); }
+
+/**
+ * If its request to the successor fails at once, Ratis keeps the transfer pending and refuses
+ * all writes until the next election.
+ */
+private CompletableFuture<Boolean> resumeAfterFailedTransfer() {
+return submit(Command.NO_OP).thenComposeAsync(written -> written || !isLeader() ? CompletableFuture.completedFuture(false) : stepDown().thenApply(_ -> false));
+}
 
     /** Unlike a transfer, this also works during a change of voters, which it aborts. */
     public CompletableFuture<Boolean> stepDown() {
@@ -333,7 +341,8 @@ public final class Replica {
                         .setMessage(Message.valueOf(command.encode()))
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
-        return call(() -> server.submitClientRequestAsync(request));
+        // The server would pass the request to another thread and wait for it there.
+return call(() -> ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request));
     }
 
     /**
@@ -343,12 +352,10 @@ public final class Replica {
             CheckedSupplier<CompletableFuture<RaftClientReply>, IOException> request) {
         try {
             return request.get().handle((reply, failure) -> failure == null && reply.isSuccess());
-        } catch (IOException e) {
-            return CompletableFuture.completedFuture(false);
-        }
-    }
+        } catch (IOException | RuntimeException e) { // Ratis reports a closed log as unchecked
+return CompletableFuture.completedFuture(false); } }
 
-    /** Bytes of a snapshot that is being received. */
+/** Bytes of a snapshot that is being received. */
     public long incomingBytes() {
         try {
             return machine().snapshots().incomingBytes();
