@@ -163,50 +163,50 @@ class AdoptionTest {
     }
 
     @Test
-void thePublishersNodeStoresNothingThatTheSubscribersNodeConfirmsInTime() {
-start(1);
-ClusterClient device = connect("n1", "device").subscribe("t", 1);
-ClusterClient publisher = connect("n2", "publisher");
-world.box("n2").storing = false;
+    void thePublishersNodeStoresNothingThatTheSubscribersNodeConfirmsInTime() {
+        start(1);
+        ClusterClient device = connect("n1", "device").subscribe("t", 1);
+        ClusterClient publisher = connect("n2", "publisher");
+        world.box("n2").storing = false;
 
-publisher.publish("t", 1, "confirmed");
-world.pass(1_000);
+        publisher.publish("t", 1, "confirmed");
+        world.pass(1_000);
 
-assertThat(publisher.answers()).containsExactly("PUBACK 1");
-assertThat(device.received).containsExactly("confirmed");
-assertThat(world.box("n2").store.queued()).isZero();
-}
+        assertThat(publisher.answers()).containsExactly("PUBACK 1");
+        assertThat(device.received).containsExactly("confirmed");
+        assertThat(world.box("n2").store.queued()).isZero();
+    }
 
-@Test
-void anUnconfirmedPublishIsAcknowledgedOnlyOnceItsOwnNodeHasStoredIt() {
-start(1);
-subscribeDevice(3_600).drop();
-ClusterClient publisher = connect("n2", "publisher");
-world.box("n1").storing = false;
-world.box("n2").storing = false;
+    @Test
+    void anUnconfirmedPublishIsAcknowledgedOnlyOnceItsOwnNodeHasStoredIt() {
+        start(1);
+        subscribeDevice(3_600).drop();
+        ClusterClient publisher = connect("n2", "publisher");
+        world.box("n1").storing = false;
+        world.box("n2").storing = false;
 
-publisher.publish("t", 1, "first");
-publisher.publish("t", 2, "second");
-publisher.publish("t", 1, "third");
-world.pass(10_000);
-assertThat(publisher.answers()).isEmpty();
+        publisher.publish("t", 1, "first");
+        publisher.publish("t", 2, "second");
+        publisher.publish("t", 1, "third");
+        world.pass(10_000);
+        assertThat(publisher.answers()).isEmpty();
 
-world.box("n2").storing = true;
-world.pass(100);
-assertThat(publisher.answers()).hasSize(3).noneMatch(answer -> answer.startsWith("NO"));
+        world.box("n2").storing = true;
+        world.pass(100);
+        assertThat(publisher.answers()).hasSize(3).noneMatch(answer -> answer.startsWith("NO"));
 
-ClusterWorld.Box subscribersNode = kill("n1");
-ClusterWorld.Box publishersNode = kill("n2");
-world.pass(4_000);
-world.adopt(subscribersNode, "n3");
-world.adopt(publishersNode, "n3");
-world.pass(5_000);
-world.stop("n2");
-world.stop("n1");
-assertThat(connect("n3", "device").received).containsExactly("first", "second", "third");
-}
+        ClusterWorld.Box subscribersNode = kill("n1");
+        ClusterWorld.Box publishersNode = kill("n2");
+        world.pass(4_000);
+        world.adopt(subscribersNode, "n3");
+        world.adopt(publishersNode, "n3");
+        world.pass(5_000);
+        world.stop("n2");
+        world.stop("n1");
+        assertThat(connect("n3", "device").received).containsExactly("first", "second", "third");
+    }
 
-@Test
+    @Test
     void aWipeOfTheRegistryLosesNothingOfALostNode() {
         start(1);
         subscribeDevice(3_600);

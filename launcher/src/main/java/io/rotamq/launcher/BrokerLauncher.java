@@ -19,9 +19,7 @@ public final class BrokerLauncher {
     private static final Pattern READY = Pattern.compile("RotaMQ \\S+ ready: (.*)\n");
     private static final Pattern ENDPOINT = Pattern.compile("(\\w+) ([\\d.]+):(\\d+)");
 
-    
-
-/** From the JVM options to the command that stands for {@code rotamq}. */
+    /** From the JVM options to the command that stands for {@code rotamq}. */
     private final UnaryOperator<List<String>> program;
 
     private BrokerLauncher(UnaryOperator<List<String>> program) {
@@ -94,7 +92,7 @@ public final class BrokerLauncher {
                 "@" + jar.resolveSibling("jvm.options"),
                 // A short-lived process gains nothing from compiling early.
                 "-XX:CompileThresholdScaling=3",
-"-XX:CompileCommand=CompileThresholdScaling,*::*,1.0",
+                "-XX:CompileCommand=CompileThresholdScaling,*::*,1.0",
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTReplayTraining",
                 Boolean.getBoolean("rotamq.full")

@@ -25,6 +25,7 @@ final class GroupCommit {
     private final StoreHealth health;
     private final SpaceReclaimer reclaimer;
     private final long limit;
+    private final CommitPacer pacer;
     private final Thread thread;
     private final Activity.Counts counts = new Activity.Counts();
 
@@ -36,10 +37,20 @@ final class GroupCommit {
     private List<WriteRequest> queue = new ArrayList<>();
     private List<WriteRequest> spare = new ArrayList<>();
     private final AtomicLong queuedBytes = new AtomicLong();
+
+    /** Whether one of the queued requests is not deferrable. */
+    private boolean urgent;
+
     private boolean closing;
     private boolean closed;
 
-    GroupCommit(BatchWriter writer, StoreHealth health, SpaceReclaimer reclaimer, long limit) {
+    GroupCommit(
+            BatchWriter writer,
+            StoreHealth health,
+            SpaceReclaimer reclaimer,
+            long limit,
+            CommitPacer pacer) {
+        this.pacer = pacer;
         this.writer = writer;
         this.health = health;
         this.reclaimer = reclaimer;
@@ -67,11 +78,7 @@ final class GroupCommit {
                 notFull.awaitUninterruptibly();
             }
             if (!closed) {
-                queuedBytes.addAndGet(request.bytes());
-                queue.add(request);
-                if (queue.size() == 1) {
-                    notEmpty.signal();
-                }
+                enqueue(request);
                 return;
             }
         } finally {
@@ -79,6 +86,20 @@ final class GroupCommit {
         }
         request.refuse(CLOSED);
         request.complete();
+    }
+
+    /** Wakes the thread only if the request changes when the queue is due. */
+    private void enqueue(WriteRequest request) {
+        long before = queuedBytes.getAndAdd(request.bytes());
+        queue.add(request);
+        boolean firstUrgent = !urgent && !request.isDeferrable();
+        urgent |= firstUrgent;
+        boolean fills =
+                before < CommitPacer.FULL_BYTES
+                        && before + request.bytes() >= CommitPacer.FULL_BYTES;
+        if (queue.size() == 1 || firstUrgent || fills) {
+            notEmpty.signal();
+        }
     }
 
     /** Commits the queued requests, then stops the thread. */
@@ -170,6 +191,7 @@ final class GroupCommit {
             }
             List<WriteRequest> group = queue;
             queue = spare;
+            urgent = false;
             spare = group;
             return group;
         } finally {
@@ -183,20 +205,33 @@ final class GroupCommit {
             while (queue.isEmpty() && !closing && left > 0) {
                 left = notEmpty.awaitNanos(left);
             }
+            for (long delay = delay(); delay > 0; delay = delay()) {
+                var _ = notEmpty.awaitNanos(delay);
+            }
         } catch (InterruptedException e) {
             // Only close() stops this thread.
             LOG.debug("the storage thread was interrupted", e);
         }
     }
 
+    private long delay() {
+        return queue.isEmpty() || closing
+                ? 0
+                : pacer.delay(urgent, queuedBytes.get(), System.nanoTime());
+    }
+
     private void commit(List<WriteRequest> group) {
         long start = System.nanoTime();
         long bytes = 0;
+        int waiters = 0;
         for (WriteRequest request : group) {
             bytes += request.bytes();
+            waiters += request.waiters();
         }
         write(group);
-        counts.addGroup(group.size(), bytes, System.nanoTime() - start);
+        long end = System.nanoTime();
+        pacer.committed(waiters, start, end);
+        counts.addGroup(group.size(), bytes, end - start);
         release(bytes);
         for (WriteRequest request : group) {
             complete(request);

@@ -140,6 +140,11 @@ public final class RocksDbLog implements Log {
                         extra.accept(batch);
                         return put(records, batch);
                     }
+
+                    @Override
+                    int waiters() {
+                        return records.size();
+                    }
                 });
     }
 
@@ -191,6 +196,16 @@ public final class RocksDbLog implements Log {
                     long fill(Batch batch) {
                         putCursor(batch.essential(), reader, cursor);
                         return cursor.position();
+                    }
+
+                    @Override
+                    int waiters() {
+                        return 0;
+                    }
+
+                    @Override
+                    boolean isDeferrable() {
+                        return true;
                     }
                 });
     }

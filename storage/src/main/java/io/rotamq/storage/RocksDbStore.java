@@ -42,7 +42,13 @@ public final class RocksDbStore implements Store, AutoCloseable {
         this.database = database;
         this.health = new StoreHealth(space, settings.reserve(), this::nodesNearlyFull);
         this.writer = new BatchWriter(database.columns(), sink, settings.sync());
-        this.commits = new GroupCommit(writer, health, database.reclaimer(), settings.queueLimit());
+        this.commits =
+                new GroupCommit(
+                        writer,
+                        health,
+                        database.reclaimer(),
+                        settings.queueLimit(),
+                        new CommitPacer(replicator != null));
         this.storeReader =
                 new StoreReader(
                         database, guard, replicator == null ? () -> {} : replicator::readFailed);
@@ -152,6 +158,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
     @Override
     public long queuedBytes() {
         return commits.queuedBytes();
+    }
+
+    @Override
+    public boolean isCollecting() {
+        return replicator != null && queuedBytes() < CommitPacer.FULL_BYTES;
     }
 
     @Override

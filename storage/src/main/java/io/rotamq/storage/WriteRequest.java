@@ -28,6 +28,11 @@ abstract class WriteRequest {
             }
 
             @Override
+            int waiters() {
+                return commit.waiters();
+            }
+
+            @Override
             void committed() {
                 batch.giveBack();
                 commit.committed();
@@ -43,6 +48,16 @@ abstract class WriteRequest {
 
     final long bytes() {
         return bytes;
+    }
+
+    /** How many clients may be waiting for it, as far as that is known. */
+    int waiters() {
+        return 1;
+    }
+
+    /** Whether it may wait for the commit of a later request. */
+    boolean isDeferrable() {
+        return false;
     }
 
     /**

@@ -48,7 +48,7 @@ public final class Fencing {
         }
         store.write(
                 new Batch().delete(Store.Kind.META, PROBE).essential(),
-                new OnSuccess(this::confirmed));
+                new OnSuccess(this::confirmed, 1));
     }
 
     private synchronized void confirmed() {
@@ -70,7 +70,7 @@ public final class Fencing {
         }
     }
 
-    private record OnSuccess(Runnable action) implements Store.Commit {
+    private record OnSuccess(Runnable action, int waiters) implements Store.Commit {
         @Override
         public void committed() {
             action.run();
@@ -83,7 +83,7 @@ public final class Fencing {
     private final class GuardedStore implements Store {
         @Override
         public void write(Batch batch, Store.Commit commit) {
-            store.write(batch, new OnSuccess(commit::committed));
+            store.write(batch, new OnSuccess(commit::committed, commit.waiters()));
         }
 
         @Override
@@ -112,6 +112,11 @@ public final class Fencing {
         @Override
         public void get(Store.Kind kind, List<byte[]> keys, Store.Reading reading) {
             store.get(kind, keys, reading);
+        }
+
+        @Override
+        public boolean isCollecting() {
+            return store.isCollecting();
         }
 
         @Override

@@ -106,7 +106,8 @@ public final class ClusterShard {
                 plainForwarder.send(
                         peer,
                         message,
-                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0, fromClient);
+                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0,
+                        fromClient);
             }
         }
     }

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * and then every waiting action fails.
  */
 public final class Journal {
-    /** With this many uncommitted batches, the end of a turn submits no more. */
+    /**
+     * With this many uncommitted batches, the end of a turn submits no more, unless the store
+     * {@linkplain Store#isCollecting collects} them.
+     */
     private static final int MAXIMUM_UNCOMMITTED = 4;
 
     private final Store store;
@@ -34,6 +37,7 @@ public final class Journal {
     private long written;
     private long committed;
     private int uncommitted;
+    private int openWaiters;
     private @Nullable Failure failure;
 
     /** What the journal needs from its shard. */
@@ -87,11 +91,17 @@ public final class Journal {
         private final Batch batch;
         private final long position;
         private final long submittedAt = latencies.now();
+        private final int waiters = openWaiters;
         private @Nullable Failure failure;
 
         private SubmittedBatch(Batch batch, long position) {
             this.batch = batch;
             this.position = position;
+        }
+
+        @Override
+        public int waiters() {
+            return waiters;
         }
 
         @Override
@@ -143,6 +153,7 @@ public final class Journal {
             action.committed();
         } else {
             awaitingCommit.add(new PendingAction(written, action));
+            openWaiters += open.isEmpty() ? 0 : 1;
         }
     }
 
@@ -172,7 +183,7 @@ public final class Journal {
 
     /** Submits the open batch at the end of a turn, unless too many are uncommitted. */
     public void endTurn() {
-        if (uncommitted < MAXIMUM_UNCOMMITTED) {
+        if (uncommitted < MAXIMUM_UNCOMMITTED || store.isCollecting()) {
             flush();
         }
     }
@@ -188,6 +199,7 @@ public final class Journal {
             open = next == null ? new Batch() : next;
             uncommitted++;
             store.write(batch.essential(), new SubmittedBatch(batch, written));
+            openWaiters = 0;
         } else {
             batch.clear();
         }

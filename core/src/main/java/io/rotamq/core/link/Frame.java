@@ -111,7 +111,9 @@ public sealed interface Frame {
     record LanesWanted(String group, long round) implements Frame {}
 
     /**
-     * Reports the sender's key locks, as messages without payload. May span several frames. An empty frame that is not the last ends an early report: the locks are complete, and the sender's paged backlog follows.
+     * Reports the sender's key locks, as messages without payload. May span several frames. An
+     * empty frame that is not the last ends an early report: the locks are complete, and the
+     * sender's paged backlog follows.
      *
      * @param adopted how many deliveries with a key lock have migrated to the sender so far
      */

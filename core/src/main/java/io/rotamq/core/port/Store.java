@@ -52,6 +52,11 @@ public interface Store {
         void committed();
 
         void failed(Failure failure);
+
+        /** How many clients may be waiting for it; a hint for batching. */
+        default int waiters() {
+            return 1;
+        }
     }
 
     /** Why a batch was not committed, or a read not answered. */
@@ -159,4 +164,12 @@ public interface Store {
 
     /** The bound of {@link #queuedBytes()}. */
     long queueLimit();
+
+    /**
+     * Whether it may delay its next commit to collect more writes. A writer then gains nothing by
+     * batching them itself.
+     */
+    default boolean isCollecting() {
+        return false;
+    }
 }

@@ -69,9 +69,11 @@ public final class FanOut {
     void toPeers(Routes.Match match, Message message, boolean fromClient) {
         if (cluster != null) {
             cluster.beginPublish(message);
-            cluster.forwardPlain(match.peers(), message, fromClient); } }
+            cluster.forwardPlain(match.peers(), message, fromClient);
+        }
+    }
 
-/** Returns the brakes of the groups that are behind. */
+    /** Returns the brakes of the groups that are behind. */
     List<Backpressure> toGroups(Routes.Match match, Message message, boolean persistent) {
         MessageStore messageStore = persistent ? loop.storage().messageStore() : null;
         List<Backpressure> brakes = null;

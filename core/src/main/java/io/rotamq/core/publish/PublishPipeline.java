@@ -29,9 +29,13 @@ public final class PublishPipeline {
     private final Persistence persistence;
     private final FanOut fanOut;
 
-    private enum Source { BROKER, CLIENT, CLIENT_WITH_STORED_PACKET_ID }
+    private enum Source {
+        BROKER,
+        CLIENT,
+        CLIENT_WITH_STORED_PACKET_ID
+    }
 
-public PublishPipeline(
+    public PublishPipeline(
             EventLoop loop,
             MessageSequence sequence,
             MatchCache matches,
@@ -51,22 +55,30 @@ public PublishPipeline(
     /**
      * Publishes a message. The caller must {@linkplain PendingCommit#submit submit} the result's
      * commit, if it has one.
- */
-public PublishResult publish(Publish publish, Publisher publisher) {
-// Match first: admission depends on who would have to queue the message.
-return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER); }
+     */
+    public PublishResult publish(Publish publish, Publisher publisher) {
+        // Match first: admission depends on who would have to queue the message.
+        return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER);
+    }
 
-/**
- * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged.
- *
- * @param storesPacketId whether it is a QoS 2 publish of a persistent session
- */
-public PublishResult publishFromClient(Publish publish, Publisher publisher, boolean storesPacketId) {
-return publish(matches.match(publish.topic()), publish, publisher, storesPacketId ? Source.CLIENT_WITH_STORED_PACKET_ID : Source.CLIENT); }
+    /**
+     * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged.
+     *
+     * @param storesPacketId whether it is a QoS 2 publish of a persistent session
+     */
+    public PublishResult publishFromClient(
+            Publish publish, Publisher publisher, boolean storesPacketId) {
+        return publish(
+                matches.match(publish.topic()),
+                publish,
+                publisher,
+                storesPacketId ? Source.CLIENT_WITH_STORED_PACKET_ID : Source.CLIENT);
+    }
 
     /** The same for a dead letter, which must not return to the group that gave it up. */
     PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
-        return publish(matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
+        return publish(
+                matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
     }
 
     /**
@@ -80,7 +92,10 @@ return publish(matches.match(publish.topic()), publish, publisher, storesPacketI
                 return group.hasRoomFor(new Message(publish, publisher, 0, 0))
                         ? publish(
                                 new Routes.Match(0, 0, new Group[] {group}),
-                                null, publish, publisher, Source.BROKER)
+                                null,
+                                publish,
+                                publisher,
+                                Source.BROKER)
                         : Refused.BACKLOG_FULL;
             }
         }
@@ -92,16 +107,25 @@ return publish(matches.match(publish.topic()), publish, publisher, storesPacketI
         Stream stream = streams.match(publish.topic());
         return publish(
                 stream == null ? match : stream.liveRoutes(match),
-                stream, publish, publisher, source);
+                stream,
+                publish,
+                publisher,
+                source);
     }
 
     private PublishResult publish(
             Routes.Match match,
-            @Nullable Stream stream, Publish publish, Publisher publisher, Source source) {
+            @Nullable Stream stream,
+            Publish publish,
+            Publisher publisher,
+            Source source) {
 
         Message message = sequence.next(publish, publisher, loop.now());
         long storedCopies = fanOut.storedCopies(match, message);
-        boolean mustStore = source == Source.CLIENT_WITH_STORED_PACKET_ID || stream != null || storedCopies != 0;
+        boolean mustStore =
+                source == Source.CLIENT_WITH_STORED_PACKET_ID
+                        || stream != null
+                        || storedCopies != 0;
 
         // Admit: a refused message has no effect.
         Refused refused =

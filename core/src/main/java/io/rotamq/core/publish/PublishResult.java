@@ -67,7 +67,8 @@ public sealed interface PublishResult {
         }
 
         public boolean hasFailed() {
-            return (commit != null && commit.hasFailed()) || (remoteAcks != null && remoteAcks.hasFailed());
+            return (commit != null && commit.hasFailed())
+                    || (remoteAcks != null && remoteAcks.hasFailed());
         }
     }
 

@@ -93,6 +93,16 @@ class JournalTest {
     }
 
     @Test
+    void aStoreThatCollectsWritesGetsEveryTurnsBatch() {
+        store.setCollecting(true);
+        for (int i = 0; i < 10; i++) {
+            write(i);
+            journal.endTurn();
+        }
+        assertThat(store.queued()).isEqualTo(10);
+    }
+
+    @Test
     void fewBatchesAreUnderWayUnlessAnotherShardIsToHearOfThem() {
         for (int i = 0; i < 10; i++) {
             write(i);

@@ -21,6 +21,7 @@ public final class MemoryStore implements Store {
     private final Map<Kind, NavigableMap<byte[], byte[]>> entries = new EnumMap<>(Kind.class);
     private final Queue<Work> queue = new ArrayDeque<>();
     private final long reserve;
+    private boolean collecting;
     private long freeBytes = Long.MAX_VALUE;
     private long queuedBytes;
     private @Nullable Failure end;
@@ -261,5 +262,14 @@ public final class MemoryStore implements Store {
     @Override
     public long queueLimit() {
         return QUEUE_LIMIT;
+    }
+
+    public void setCollecting(boolean collecting) {
+        this.collecting = collecting;
+    }
+
+    @Override
+    public boolean isCollecting() {
+        return collecting;
     }
 }

@@ -12,7 +12,8 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Internal. Ratis' gRPC transport, whose senders are woken only when they have something to send.
- * Ratis also wakes them at each reply and each change of a commit index. It loads this class by name.
+ * Ratis also wakes them at each reply and each change of a commit index. It loads this class by
+ * name.
  */
 public final class GrpcRpcType implements RpcType {
     @Override

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Internal. Discards Ratis' own metrics, which nothing reads and which update several histograms per
- * entry. Ratis loads it as a service.
+ * Internal. Discards Ratis' own metrics, which nothing reads and which update several histograms
+ * per entry. Ratis loads it as a service.
  */
 public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;

@@ -1,7 +1,7 @@
 package io.rotamq.replication.raft;
 
-import org.apache.ratis.RaftConfigKeys;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -24,8 +24,7 @@ final class RatisOptions {
 
     static RaftProperties properties(RaftEndpoint endpoint) {
         RaftProperties properties = new RaftProperties();
-RaftConfigKeys.Rpc.setType(properties, new GrpcRpcType());
-
+        RaftConfigKeys.Rpc.setType(properties, new GrpcRpcType());
 
         GrpcConfigKeys.Server.setHost(properties, endpoint.host());
         GrpcConfigKeys.Server.setPort(properties, endpoint.port());
@@ -60,9 +59,10 @@ RaftConfigKeys.Rpc.setType(properties, new GrpcRpcType());
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         Log.setSegmentCacheNumMax(properties, 1);
-        // A follower appends on the thread that received the entries, instead of passing two others.
-Log.setAppendEntriesComposeEnabled(properties, false);
-// Commit indexes in the log would double the syncs.
+        // A follower appends on the thread that received the entries, instead of passing two
+        // others.
+        Log.setAppendEntriesComposeEnabled(properties, false);
+        // Commit indexes in the log would double the syncs.
         Log.setLogMetadataEnabled(properties, false);
         // Ratis purges what every peer has; Replica.purgeLog also what a dead follower lacks.
         Log.setPurgeUptoSnapshotIndex(properties, false);

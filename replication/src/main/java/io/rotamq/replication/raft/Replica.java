@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -20,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -243,15 +243,21 @@ public final class Replica {
                         moved ->
                                 moved || !isLeader()
                                         ? CompletableFuture.completedFuture(moved)
-                                        : resumeAfterFailedTransfer()); }
+                                        : resumeAfterFailedTransfer());
+    }
 
-/**
- * If its request to the successor fails at once, Ratis keeps the transfer pending and refuses
- * all writes until the next election.
- */
-private CompletableFuture<Boolean> resumeAfterFailedTransfer() {
-return submit(Command.NO_OP).thenComposeAsync(written -> written || !isLeader() ? CompletableFuture.completedFuture(false) : stepDown().thenApply(_ -> false));
-}
+    /**
+     * If its request to the successor fails at once, Ratis keeps the transfer pending and refuses
+     * all writes until the next election.
+     */
+    private CompletableFuture<Boolean> resumeAfterFailedTransfer() {
+        return submit(Command.NO_OP)
+                .thenComposeAsync(
+                        written ->
+                                written || !isLeader()
+                                        ? CompletableFuture.completedFuture(false)
+                                        : stepDown().thenApply(_ -> false));
+    }
 
     /** Unlike a transfer, this also works during a change of voters, which it aborts. */
     public CompletableFuture<Boolean> stepDown() {
@@ -342,7 +348,10 @@ return submit(Command.NO_OP).thenComposeAsync(written -> written || !isLeader() 
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
         // The server would pass the request to another thread and wait for it there.
-return call(() -> ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request));
+        return call(
+                () ->
+                        ((RaftClientAsynchronousProtocol) division)
+                                .submitClientRequestAsync(request));
     }
 
     /**
@@ -353,9 +362,11 @@ return call(() -> ((RaftClientAsynchronousProtocol) division).submitClientReques
         try {
             return request.get().handle((reply, failure) -> failure == null && reply.isSuccess());
         } catch (IOException | RuntimeException e) { // Ratis reports a closed log as unchecked
-return CompletableFuture.completedFuture(false); } }
+            return CompletableFuture.completedFuture(false);
+        }
+    }
 
-/** Bytes of a snapshot that is being received. */
+    /** Bytes of a snapshot that is being received. */
     public long incomingBytes() {
         try {
             return machine().snapshots().incomingBytes();

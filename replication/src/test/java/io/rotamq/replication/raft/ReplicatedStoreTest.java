@@ -204,21 +204,21 @@ class ReplicatedStoreTest {
     }
 
     @Test
-void aLeaderThatRefusesWritesAfterAFailedTransferStepsDown() throws IOException {
-GroupWriter writer = group.writer(a);
-group.stop(c);
-assertThat(put(writer, "before", new byte[1]).join()).isEqualTo("committed");
-long term = group.replica(a).term();
+    void aLeaderThatRefusesWritesAfterAFailedTransferStepsDown() throws IOException {
+        GroupWriter writer = group.writer(a);
+        group.stop(c);
+        assertThat(put(writer, "before", new byte[1]).join()).isEqualTo("committed");
+        long term = group.replica(a).term();
 
-// While the first transfer is pending, Ratis refuses the second, and all writes.
-var pending = group.replica(a).transferLeadership(c);
-assertThat(group.replica(a).transferLeadership(b).join()).isFalse();
+        // While the first transfer is pending, Ratis refuses the second, and all writes.
+        var pending = group.replica(a).transferLeadership(c);
+        assertThat(group.replica(a).transferLeadership(b).join()).isFalse();
 
-eventually().until(() -> group.replica(a).term() > term);
-assertThat(pending.join()).isFalse();
-}
+        eventually().until(() -> group.replica(a).term() > term);
+        assertThat(pending.join()).isFalse();
+    }
 
-@Test
+    @Test
     @Tag("full")
     void aFollowerBehindThePurgedLogCatchesUpFromASnapshot() throws IOException {
         GroupWriter writer = group.writer(a);

@@ -129,12 +129,12 @@ abstract sealed class PendingForward {
         boolean sent;
 
         /** Whether it is kept until the peer confirms it, however long that takes. */
-boolean durable;
+        boolean durable;
 
-/** The acknowledgement that must wait until this copy is committed, here or at the peer. */
-@Nullable PendingRemoteAck withheld;
+        /** The acknowledgement that must wait until this copy is committed, here or at the peer. */
+        @Nullable PendingRemoteAck withheld;
 
-/** Null if the copy is only in memory. */
+        /** Null if the copy is only in memory. */
         @Nullable MessageRef ref;
 
         /** When the message was last sent. */
@@ -144,10 +144,12 @@ boolean durable;
             super(id, peer, message);
         }
 
-void endWithholding(boolean committed) {
-PendingRemoteAck ack = withheld;
-withheld = null;
-if (ack != null) { ack.commitEnded(committed); }
-}
+        void endWithholding(boolean committed) {
+            PendingRemoteAck ack = withheld;
+            withheld = null;
+            if (ack != null) {
+                ack.commitEnded(committed);
+            }
+        }
     }
 }

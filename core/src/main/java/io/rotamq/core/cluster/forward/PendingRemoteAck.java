@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answers from other nodes that a publish's acknowledgement waits for. It is settled when every
- * forwarded copy is answered or queued in a backlog, or at the deadline; but never before its {@link DeferredCopies} are committed. Owned by the publisher's
- * shard.
+ * forwarded copy is answered or queued in a backlog, or at the deadline; but never before its
+ * {@link DeferredCopies} are committed. Owned by the publisher's shard.
  */
 public final class PendingRemoteAck {
     private final long deadline;
     private int unanswered;
-private int uncommitted;
-private boolean failed;
+    private int uncommitted;
+    private boolean failed;
     private boolean expired;
     private @Nullable Runnable onSettled;
 
@@ -21,10 +21,13 @@ private boolean failed;
 
     /** Whether the acknowledgement may be sent. */
     public boolean isSettled() {
-        return uncommitted == 0 && (expired || unanswered == 0); }
+        return uncommitted == 0 && (expired || unanswered == 0);
+    }
 
-/** Whether the store failed to commit a deferred copy. */
-public boolean hasFailed() { return failed; }
+    /** Whether the store failed to commit a deferred copy. */
+    public boolean hasFailed() {
+        return failed;
+    }
 
     /** Sets the action to run when it is settled. */
     public void whenSettled(Runnable action) {
@@ -35,11 +38,17 @@ public boolean hasFailed() { return failed; }
         unanswered++;
     }
 
-    void awaitCommit() { uncommitted++; }
+    void awaitCommit() {
+        uncommitted++;
+    }
 
-void commitEnded(boolean committed) { uncommitted--; failed |= !committed; settle(); }
+    void commitEnded(boolean committed) {
+        uncommitted--;
+        failed |= !committed;
+        settle();
+    }
 
-void answered() {
+    void answered() {
         assert unanswered > 0 : "each forwarded copy is answered once";
         unanswered--;
         settle();

@@ -1,7 +1,5 @@
 package io.rotamq.core.cluster.forward;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.rotamq.core.cluster.forward.PendingForward.ToNode;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.ForwardKey;
@@ -23,16 +21,19 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards messages to the plain (non-shared) subscribers of other nodes, one copy per node. QoS 1
  * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
  * when the link to the same process comes back. Owned by the publisher's shard.
  *
- * <p>Between replicated nodes, copies for persistent subscribers are stored, at once or as {@link DeferredCopies}, and resent to whichever process has the peer's store, for as long as it takes.
+ * <p>Between replicated nodes, copies for persistent subscribers are stored, at once or as {@link
+ * DeferredCopies}, and resent to whichever process has the peer's store, for as long as it takes.
  */
 public final class PlainForwarder {
     private static final String UNREACHABLE = "the node cannot be reached";
@@ -60,7 +61,7 @@ public final class PlainForwarder {
 
         final Deque<Barrier> barriers = new ArrayDeque<>(0);
         final String recordKey;
-final DeferredCopies deferred;
+        final DeferredCopies deferred;
         long storedBytes;
 
         /** The peer's process that the link last connected to. */
@@ -80,7 +81,7 @@ final DeferredCopies deferred;
         PeerQueue(Peer peer) {
             this.peer = peer;
             this.recordKey = new ForwardKey(peer.name(), 0, "").text();
-this.deferred = new DeferredCopies(recordKey);
+            this.deferred = new DeferredCopies(recordKey);
         }
 
         int size() {
@@ -145,14 +146,15 @@ this.deferred = new DeferredCopies(recordKey);
     private ToNode addStored(PeerQueue queue, Message message, @Nullable MessageRef ref) {
         ToNode copy = new ToNode(ids.next(), queue.peer, message);
         copy.ref = ref;
-copy.durable = true;
+        copy.durable = true;
         queue.stored.add(copy);
         queue.storedBytes += message.size();
         shard.memory().charge(message.size());
         enqueue(queue, copy);
-return copy; }
+        return copy;
+    }
 
-private void enqueue(PeerQueue queue, ToNode copy) {
+    private void enqueue(PeerQueue queue, ToNode copy) {
         queue.queued.add(copy);
         if (queue.up) {
             remoteAcks.track(copy, shard.now());
@@ -187,12 +189,12 @@ private void enqueue(PeerQueue queue, ToNode copy) {
     }
 
     /**
- * Forwards a copy.
- *
- * @param store whether the peer is replicated and may have a persistent subscriber
- * @param fromClient whether the publisher sends it again unless it gets an acknowledgement
- */
-public void send(Peer peer, Message message, boolean store, boolean fromClient) {
+     * Forwards a copy.
+     *
+     * @param store whether the peer is replicated and may have a persistent subscriber
+     * @param fromClient whether the publisher sends it again unless it gets an acknowledgement
+     */
+    public void send(Peer peer, Message message, boolean store, boolean fromClient) {
         shard.meter().tracer().hop(TraceEvent.Step.FORWARD, message, peer.name(), null, null);
         PeerQueue queue = queue(peer);
         if (message.qos() == 0) {
@@ -235,22 +237,23 @@ public void send(Peer peer, Message message, boolean store, boolean fromClient) 
         }
     }
 
-    private void sendDurable(PeerQueue queue, Message message, MessageStore messageStore, boolean fromClient) {
-if (fromClient && message.qos() == 1 && queue.up) {
-ToNode copy = addStored(queue, message, null);
-copy.withheld = Objects.requireNonNull(copy.remoteAck);
-copy.withheld.awaitCommit();
-queue.deferred.add(copy, messageStore, shard.now());
-return;
-}
-// After a crash, this copy must not overtake earlier ones.
-queue.deferred.storeAll();
-MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
-ref.backlogRecord(false).put(messageStore.journal().record());
-addStored(queue, message, ref);
-}
+    private void sendDurable(
+            PeerQueue queue, Message message, MessageStore messageStore, boolean fromClient) {
+        if (fromClient && message.qos() == 1 && queue.up) {
+            ToNode copy = addStored(queue, message, null);
+            copy.withheld = Objects.requireNonNull(copy.remoteAck);
+            copy.withheld.awaitCommit();
+            queue.deferred.add(copy, messageStore, shard.now());
+            return;
+        }
+        // After a crash, this copy must not overtake earlier ones.
+        queue.deferred.storeAll();
+        MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
+        ref.backlogRecord(false).put(messageStore.journal().record());
+        addStored(queue, message, ref);
+    }
 
-private void sendOnce(Peer peer, PeerQueue queue, Message message) {
+    private void sendOnce(Peer peer, PeerQueue queue, Message message) {
         Frame frame = new Frame.Plain(Frame.UNANSWERED, Carried.of(message, shard.now()));
         if (queue.up && link.send(peer.name(), frame) == Link.Sent.QUEUED) {
             shard.meter().count(Counter.CLUSTER_PLAIN);
@@ -303,12 +306,15 @@ private void sendOnce(Peer peer, PeerQueue queue, Message message) {
     }
 
     private void release(PeerQueue queue, ToNode copy) {
-        if (!copy.durable) { queue.bytes -= copy.message.size();
+        if (!copy.durable) {
+            queue.bytes -= copy.message.size();
         } else {
             queue.stored.remove(copy);
             queue.storedBytes -= copy.message.size();
             queue.deferred.remove(copy);
-if (copy.ref != null) { shard.drop(copy.ref); }
+            if (copy.ref != null) {
+                shard.drop(copy.ref);
+            }
             long oldest = queue.stored.isEmpty() ? Long.MAX_VALUE : queue.stored.getFirst().id;
             while (!queue.barriers.isEmpty() && queue.barriers.element().id() < oldest) {
                 queue.barriers.remove().action().run();
@@ -316,14 +322,15 @@ if (copy.ref != null) { shard.drop(copy.ref); }
         }
         assert queue.bytes >= 0 && queue.storedBytes >= 0 : "a copy is released once";
         shard.memory().release(copy.message.size());
-copy.endWithholding(true);
-copy.releaseAck();
+        copy.endWithholding(true);
+        copy.releaseAck();
     }
 
     public void tick(long now, boolean peersKnown) {
         for (PeerQueue queue : queues.values()) {
-            if (queue.up) { queue.deferred.storeIfOverdue(now);
-resendOverdue(queue, now);
+            if (queue.up) {
+                queue.deferred.storeIfOverdue(now);
+                resendOverdue(queue, now);
                 if (queue.stalled) {
                     sendUnsent(queue);
                 }
@@ -396,7 +403,7 @@ resendOverdue(queue, now);
             queue.downSince = shard.now();
         }
         queue.deferred.storeAll();
-for (ToNode copy : queue.inFlight.values()) {
+        for (ToNode copy : queue.inFlight.values()) {
             copy.sent = false;
             copy.releaseAck();
         }
