@@ -30,7 +30,8 @@ class PagesTest {
     private static final Pattern PACKAGE =
             Pattern.compile(
                     "`((?:bench|cluster|core|mqtt|replication|server|storage|tools|worker)(?:\\.[a-z0-9]+)+)`");
-    private static final Pattern LINK = Pattern.compile("]\\(([^):#]*)(?:#([^)]+))?\\)");
+    private static final Pattern LINK =
+            Pattern.compile("]\\(([^):#]*?)(?:#([^)]+?))?(?: \"[^\"]*\")?\\)");
     private static final Pattern CASE_ROW = Pattern.compile("(?m)^- `(C\\d+)` ");
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"(C\\d+)\"\\)");
 

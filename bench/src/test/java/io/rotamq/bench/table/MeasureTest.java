@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,18 @@ class MeasureTest {
 
         assertThat(output.toString()).contains("FAILED");
         assertThat(page).hasContent(before);
+    }
+
+    @Test
+    void theDefaultTablesAreThoseOfThePageInItsOrder() throws IOException {
+        String published = Files.readString(Path.of("..", Manual.PAGE));
+
+        assertThat(
+                        Pattern.compile("<!-- measure (?!machine|chart)(\\S+)")
+                                .matcher(published)
+                                .results()
+                                .map(marker -> marker.group(1)))
+                .containsExactlyElementsOf(new Tables().manual());
     }
 
     private int run(String... arguments) {
