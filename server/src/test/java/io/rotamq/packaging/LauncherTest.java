@@ -22,9 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher keeps non-ASCII text whole where the locale is unset, C or not installed. */
+/**
+ * The launcher keeps non-ASCII text whole where the locale is unset, C or not installed, and its JVM
+ * options yield to the user's.
+ */
 @Timeout(240)
-class LauncherLocaleTest {
+class LauncherTest {
     @TempDir Path directory;
 
     /** Lays out a distribution whose jar only points to the classes of this build. */
@@ -95,6 +98,14 @@ class LauncherLocaleTest {
         succeed("echo secret | bin/rotamq passwd users jos\uFFFD --cost 1");
 
         assertThat(Files.readString(directory.resolve("users"))).startsWith("jos\uFFFD:");
+    }
+
+    @Test
+    void aLargeYoungGenerationIsAccepted() throws Exception {
+        String options = "-XX:+UseG1GC -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=30";
+
+        assertThat(succeed("ROTAMQ_JAVA_OPTS='" + options + "' bin/rotamq --version"))
+                .startsWith("RotaMQ");
     }
 
     private String succeed(String command) throws Exception {
