@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The launcher keeps non-ASCII text whole where the locale is unset, C or not installed, and its JVM
- * options yield to the user's.
+ * The launcher keeps non-ASCII text whole where the locale is unset, C or not installed, and its
+ * JVM options yield to the user's.
  */
 @Timeout(240)
 class LauncherTest {

@@ -30,7 +30,7 @@ final class Tables implements Iterable<String> {
     private final List<String> manual;
 
     Tables() {
-        add("replicated-fleet", new ReplicatedFleetTable(), USUAL);
+        add("replicated-fleet", new ReplicatedFleetTable(), Plan.of(15, 5));
         add("fleet", new FleetTable(), Plan.of(15, 5));
         add(
                 "clean",

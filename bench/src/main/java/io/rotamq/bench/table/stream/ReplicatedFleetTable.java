@@ -1,9 +1,7 @@
 package io.rotamq.bench.table.stream;
 
 import io.rotamq.bench.measure.Build;
-import io.rotamq.bench.measure.Column;
 import io.rotamq.bench.measure.Harness;
-import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Cluster;
@@ -12,13 +10,16 @@ import io.rotamq.bench.process.Rival;
 import io.rotamq.bench.process.Target;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Wait;
+import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.RunListener;
+import io.rotamq.tools.bench.report.MessageResult;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three replicas under many slow publishers, and idle afterwards. Each broker runs alone, since
@@ -94,34 +95,37 @@ public final class ReplicatedFleetTable implements Table {
     private static void rows(Harness harness, String workload, Target broker, String scenario)
             throws IOException {
         for (int rate : RATES) {
-            if (!harness.wants(label(workload, rate))) {
-                continue;
-            }
-            String load = scenario + " --publishers " + harness.scaled(500) + " --rate " + rate;
-            long warmup =
-                    Math.round(harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.5));
-            if (warmup > 0) {
-                harness.progress(broker.name() + ": " + load);
-                harness.verify(
+            if (harness.wants(label(workload, rate))) {
+                row(
+                        harness,
+                        label(workload, rate),
                         broker,
-                        load,
-                        harness.run(
-                                broker,
-                                load + " --warmup 0 --duration " + warmup + "s",
-                                new RunListener() {}));
+                        scenario + " --publishers " + harness.scaled(500) + " --rate " + rate);
             }
-            List<Sample> runs = new ArrayList<>();
-            for (int run = 0; run < harness.runs(); run++) {
-                runs.add(harness.sample(broker, load));
-            }
-            harness.row(
-                    label(workload, rate),
-                    broker.name(),
-                    Sample.median(runs, run -> run.usage().cpuSeconds() / harness.runSeconds()),
-                    Sample.median(runs, run -> run.usage().jitSeconds() / harness.runSeconds()),
-                    Sample.median(runs, Column.ACK_P50.figure()),
-                    Sample.median(runs, Column.ACK_P99.figure()));
         }
+    }
+
+    /** One long run that includes its warm-up, because a fleet stays connected. */
+    private static void row(Harness harness, String label, Target broker, String scenario)
+            throws IOException {
+        double warmupSeconds = harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.5);
+        String load =
+                "%s --warmup %dms --duration %dms"
+                        .formatted(
+                                scenario,
+                                Math.round(1_000 * warmupSeconds),
+                                Math.round(1_000 * harness.runSeconds() * harness.runs()));
+        harness.progress(broker.name() + ": " + load);
+        CoreMeter cores = new CoreMeter(broker);
+        MessageResult result = (MessageResult) harness.run(broker, load, cores);
+        harness.verify(broker, load, result);
+        harness.row(
+                label,
+                broker.name(),
+                cores.all,
+                cores.compiler,
+                result.ackLatencyMs().p50(),
+                result.ackLatencyMs().p99());
     }
 
     private static void idle(Harness harness, String label, Cluster cluster) throws IOException {
@@ -136,16 +140,37 @@ public final class ReplicatedFleetTable implements Table {
                                                     0,
                                                     harness.warmupSeconds() * WARMUP_FACTOR
                                                             - seconds))));
-            Usage before = Usage.before(cluster);
+            CoreMeter cores = new CoreMeter(cluster);
+            cores.entering(Phase.MEASURING);
             Wait.pause(Duration.ofMillis(Math.round(1_000 * seconds)));
-            Usage used = Usage.since(before, cluster);
-            harness.row(
-                    label,
-                    cluster.name(),
-                    used.cpuSeconds() / seconds,
-                    used.jitSeconds() / seconds,
-                    Double.NaN,
-                    Double.NaN);
+            cores.entering(Phase.MEASURED);
+            harness.row(label, cluster.name(), cores.all, cores.compiler, Double.NaN, Double.NaN);
+        }
+    }
+
+    /** Divides CPU time by the time that really passed, which includes the wait for deliveries. */
+    private static final class CoreMeter implements RunListener {
+        private final Target target;
+        private @Nullable Usage before;
+        private long startedAt;
+        double all;
+        double compiler;
+
+        CoreMeter(Target target) {
+            this.target = target;
+        }
+
+        @Override
+        public void entering(Phase phase) throws IOException {
+            if (phase == Phase.MEASURING) {
+                before = Usage.before(target);
+                startedAt = System.nanoTime();
+            } else if (phase == Phase.MEASURED) {
+                Usage used = Usage.since(Objects.requireNonNull(before), target);
+                double seconds = Wait.secondsSince(startedAt);
+                all = used.cpuSeconds() / seconds;
+                compiler = used.jitSeconds() / seconds;
+            }
         }
     }
 }
