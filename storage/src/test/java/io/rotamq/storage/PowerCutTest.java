@@ -47,7 +47,15 @@ class PowerCutTest {
     @Test
     void withoutSyncsAPowerCutLosesAcknowledgedBatches() throws IOException {
         Path next = temporary.resolve("next");
-        Life life = new Life(temporary.resolve("0"), next, Sync.OS, random);
+        // A cut within the last group would lose only batches that were not acknowledged.
+        Random halving =
+                new Random(SEED) {
+                    @Override
+                    public int nextInt(int bound) {
+                        return bound / 2;
+                    }
+                };
+        Life life = new Life(temporary.resolve("0"), next, Sync.OS, halving);
         Map<Integer, Long> told = life.run(100);
         Map<Integer, Long> found = check(next, true);
         assertThat(life.cut.synced()).isZero();
