@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class SpaceReclaimerTest {
         }
         store.reclaimer().reclaim(false);
 
-        assertThat(diskBytes()).isLessThan(MIB);
+        afterDeletions(() -> assertThat(diskBytes()).isLessThan(MIB));
     }
 
     @Test
@@ -80,7 +81,7 @@ class SpaceReclaimerTest {
         write(new Batch().deleteRange(Store.Kind.LOG, PageRecord.key(1, 0), PageRecord.key(2, 0)));
         store.reclaimer().reclaim(false);
 
-        assertThat(diskBytes()).isBetween(2 * MIB, 3 * MIB);
+        afterDeletions(() -> assertThat(diskBytes()).isBetween(2 * MIB, 3 * MIB));
     }
 
     private List<Path> tables() throws IOException {
@@ -117,7 +118,7 @@ class SpaceReclaimerTest {
 
         store.reclaimer().reclaim(false);
 
-        assertThat(diskBytes()).isBetween(3 * MIB, 4 * MIB);
+        afterDeletions(() -> assertThat(diskBytes()).isBetween(3 * MIB, 4 * MIB));
         try (StoreView view = StoreView.open(directory)) {
             assertThat(view.records("a-1/0")).isEqualTo(RECORDS_PER_MIB);
             assertThat(view.records("kept-1/0")).isEqualTo(2 * RECORDS_PER_MIB);
@@ -129,7 +130,7 @@ class SpaceReclaimerTest {
         for (int id = 0; id < 2; id++) {
             LogTransfer.delete(filled("a-" + id + "/0", 8));
             store.reclaimer().reclaim(false);
-            assertThat(diskBytes()).isLessThan(MIB);
+            afterDeletions(() -> assertThat(diskBytes()).isLessThan(MIB));
         }
     }
 
@@ -191,6 +192,14 @@ class SpaceReclaimerTest {
         byte[] record = new byte[(int) (MIB / RECORDS_PER_MIB)];
         random.nextBytes(record);
         return record;
+    }
+
+    /**
+     * A concurrent compaction may delete the obsolete files after a pass has returned. The limit is
+     * shorter than the time to the next pass.
+     */
+    private static void afterDeletions(ThrowingRunnable assertion) {
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(4)).untilAsserted(assertion);
     }
 
     private long diskBytes() throws IOException {
