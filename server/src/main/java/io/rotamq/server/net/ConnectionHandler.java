@@ -399,6 +399,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         reader.close();
         trackPartialPacket();
         outbound.release();
+        loop.closed(connection);
         Client current = client;
         client = null;
         if (current != null) {

@@ -91,7 +91,7 @@ public final class Endpoints {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .handler(limiter)
                         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        // Netty sets TCP_NODELAY itself; the option would repeat that system call.
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,

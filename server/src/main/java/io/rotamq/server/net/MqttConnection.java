@@ -41,8 +41,8 @@ final class MqttConnection implements Connection {
     private final OutboundBuffer outbound;
     private @Nullable PacketEncoder encoder;
 
-    /** Kept, because parsing a certificate is slow. */
-    private @Nullable ConnectionInfo certified;
+    /** First needed after the handshakes, or when they have failed; so it never changes. */
+    private @Nullable ConnectionInfo info;
 
     private Authenticator.@Nullable Result login;
     private long closesAt;
@@ -330,6 +330,13 @@ final class MqttConnection implements Connection {
 
     @Override
     public ConnectionInfo info() {
+        if (info == null) {
+            info = readInfo();
+        }
+        return info;
+    }
+
+    private ConnectionInfo readInfo() {
         String remote =
                 ProxyHeaderDecoder.clientAddress(channel) instanceof InetSocketAddress address
                         ? text(address)
@@ -342,7 +349,7 @@ final class MqttConnection implements Connection {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null
                 ? new ConnectionInfo(listener, remote, null)
-                : info(remote, tls.engine().getSession());
+                : readInfo(remote, tls.engine().getSession());
     }
 
     void loggedIn(Authenticator.@Nullable Result result) {
@@ -375,19 +382,15 @@ final class MqttConnection implements Connection {
         return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + address.getPort();
     }
 
-    private ConnectionInfo info(String remote, SSLSession tls) {
+    private ConnectionInfo readInfo(String remote, SSLSession tls) {
         try {
-            if (certified == null) {
-                certified =
-                        new ConnectionInfo(
-                                listener,
-                                remote,
-                                tls.getPeerPrincipal().getName(),
-                                PeerCertificates.of(
-                                        tls.getPeerCertificates(),
-                                        channel.attr(PeerCertificates.AUTHORITIES).get()));
-            }
-            return certified;
+            return new ConnectionInfo(
+                    listener,
+                    remote,
+                    tls.getPeerPrincipal().getName(),
+                    PeerCertificates.of(
+                            tls.getPeerCertificates(),
+                            channel.attr(PeerCertificates.AUTHORITIES).get()));
         } catch (SSLPeerUnverifiedException none) {
             return new ConnectionInfo(listener, remote, null);
         }

@@ -8,9 +8,10 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.rotamq.core.Shard;
 import io.rotamq.mqtt.topic.TopicNames;
 import io.rotamq.server.tuning.ReadCoalescer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class ShardLoop {
     private ByteBuf sharedCopy = Unpooled.EMPTY_BUFFER;
 
     /** Closing connections, in deadline order because all have the same timeout. */
-    private final ArrayDeque<MqttConnection> closing = new ArrayDeque<>();
+    private final SequencedSet<MqttConnection> closing = new LinkedHashSet<>();
 
     /** Connections with unsent bytes. */
     private final List<MqttConnection> backlogged = new ArrayList<>();
@@ -179,9 +180,8 @@ final class ShardLoop {
         backlogged.removeIf(connection -> !connection.pollBacklog());
         long now = System.nanoTime();
         coalescer.endPeriod(now);
-        for (MqttConnection c; (c = closing.peek()) != null && c.closesAt() - now <= 0; ) {
-            closing.remove();
-            c.closeNow();
+        while (!closing.isEmpty() && closing.getFirst().closesAt() - now <= 0) {
+            closing.removeFirst().closeNow();
         }
     }
 
@@ -286,6 +286,11 @@ final class ShardLoop {
     /** Force-closes the connection if it is still open at {@link MqttConnection#closesAt()}. */
     void closeAtDeadline(MqttConnection connection) {
         closing.add(connection);
+    }
+
+    /** Forgets the deadline, which would keep the closed connection on the heap. */
+    void closed(MqttConnection connection) {
+        closing.remove(connection);
     }
 
     /** Whether another shard's mailbox is full, so that this loop must stop reading. */
