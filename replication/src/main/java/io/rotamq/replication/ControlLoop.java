@@ -1,6 +1,7 @@
 package io.rotamq.replication;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -10,17 +11,26 @@ import org.slf4j.LoggerFactory;
 /** A thread that repeats a step periodically, and at once when woken. */
 final class ControlLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
-    private static final long PERIOD_MILLIS = 100;
+    static final Duration PERIOD = Duration.ofMillis(100);
+
+    /** The loop is idle when it has neither been woken nor failed for this long. */
+    private static final Duration IDLE_AFTER = Duration.ofSeconds(10);
 
     /** One pass, which may fail and is then tried again. */
     interface Step {
         void run() throws IOException;
     }
 
+    private final Duration idlePeriod;
+    private final Interval quiet = new Interval(IDLE_AFTER);
     private final Semaphore wakeups = new Semaphore(0);
     private volatile CompletableFuture<Boolean> ended = CompletableFuture.completedFuture(true);
     private volatile boolean closed;
     private volatile String failure = "";
+
+    ControlLoop(Duration idlePeriod) {
+        this.idlePeriod = idlePeriod;
+    }
 
     void start(String name, Step step) {
         ended = new CompletableFuture<>();
@@ -40,8 +50,10 @@ final class ControlLoop implements AutoCloseable {
         try {
             while (!closed) {
                 attempt(step);
-                if (wakeups.tryAcquire(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
+                Duration period = quiet.hasElapsed() ? idlePeriod : PERIOD;
+                if (wakeups.tryAcquire(period.toMillis(), TimeUnit.MILLISECONDS)) {
                     wakeups.drainPermits();
+                    quiet.restart();
                 }
             }
         } catch (InterruptedException e) {
@@ -60,6 +72,7 @@ final class ControlLoop implements AutoCloseable {
                 LOG.error("Replication failed and will try again", e);
             }
             failure = e.toString();
+            quiet.restart();
         }
     }
 

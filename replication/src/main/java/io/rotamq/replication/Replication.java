@@ -28,6 +28,9 @@ public final class Replication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
     private static final Duration PROGRESS = Duration.ofSeconds(5);
 
+    /** Between the coordinator's passes while nothing changes in etcd. */
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
+
     private final LocalPeer local;
     private final ControlLoop loop;
     private final SlotLeadership slots;
@@ -54,7 +57,7 @@ public final class Replication implements AutoCloseable {
             throws IOException {
         DataDirectory files = new DataDirectory(settings);
         try {
-            ControlLoop loop = new ControlLoop();
+            ControlLoop loop = new ControlLoop(IDLE_PERIOD);
             ClusterRecords records =
                     new ClusterRecords(
                             registry, files.records(), files.backup().records(), loop::wake);
@@ -248,6 +251,7 @@ public final class Replication implements AutoCloseable {
 
     /** Moves the slots that this node leads to others, before an orderly stop. Blocks briefly. */
     public void resign() {
+        loop.wake();
         slots.resign();
     }
 

@@ -25,7 +25,10 @@ final class SlotLeadership implements Slots, AutoCloseable {
     private static final Duration RESIGN_WAIT = Duration.ofSeconds(2);
 
     private final LocalPeer local;
-    private final ControlLoop loop = new ControlLoop();
+
+    /** Never slower, because nothing wakes it after an election. */
+    private final ControlLoop loop = new ControlLoop(ControlLoop.PERIOD);
+
     private final Map<GroupName, Term> open = new ConcurrentHashMap<>();
     private final Set<GroupName> moving = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
