@@ -4,12 +4,20 @@ import java.time.Duration;
 
 /**
  * Decides how long queued writes wait for others to share their commit. A replicated commit costs
- * CPU on every replica, almost regardless of its size. Times are of {@link System#nanoTime}. Owned
- * by the storage thread.
+ * CPU on every replica, almost regardless of its size. Times are of {@link System#nanoTime}. Not
+ * thread-safe.
+ *
+ * <p>Pauses begin when clients share a commit, and go on while they gather more writes. Clients
+ * that send each message when the last is acknowledged all write early in a pause, so it would only
+ * slow them.
  */
 final class CommitPacer {
+
     /** The longest pause between two commits. */
-    static final long MAX_PAUSE = Duration.ofMillis(6).toNanos();
+    static final long MAX_PAUSE = Duration.ofMillis(10).toNanos();
+
+    /** Under heavy load a long pause would hold back publishers whose windows are full. */
+    static final long MAX_PAUSE_AFTER_FULL = Duration.ofMillis(4).toNanos();
 
     /** How long after a client's write the deferrable writes wait for the next one. */
     static final long MAX_DEFERRAL = Duration.ofMillis(50).toNanos();
@@ -17,35 +25,89 @@ final class CommitPacer {
     /** A group of this size is worth a commit of its own. */
     static final long FULL_BYTES = 16 << 10;
 
+    /** So is a group with this many waiters. */
+    static final int FULL_WAITERS = 24;
+
+    /** Pauses stop after this many in a row that gathered nothing. */
+    static final int MAX_USELESS_PAUSES = 6;
+
+    /** They are tried again after this many shared commits. */
+    static final int RETRY_COMMITS = 64;
+
     /** The pause as a multiple of the commit's duration, which rises as the machine gets busy. */
-    private static final int PAUSE_FACTOR = 2;
+    private static final int PAUSE_FACTOR = 4;
 
     private final boolean enabled;
     private long endedAt = System.nanoTime();
     private long deferredUntil = endedAt;
     private long pause;
+    private int pausesLeft;
+    private int commitsUntilRetry;
+
+    private Group queued = new Group();
+    private Group committing = new Group();
+
+    private static final class Group {
+        long bytes;
+        int waiters;
+        boolean urgent;
+
+        /** Whether a waiter came in the second half of the pause. */
+        boolean joinedLate;
+
+        boolean isFull() {
+            return bytes >= FULL_BYTES || waiters >= FULL_WAITERS;
+        }
+    }
 
     CommitPacer(boolean enabled) {
         this.enabled = enabled;
     }
 
-    /**
-     * Notes a commit. One with a single waiter causes no pause: that client may be alone, and send
-     * each message only when the last is acknowledged.
-     */
-    void committed(int waiters, long startedAt, long now) {
-        endedAt = now;
-        if (waiters > 0) {
-            deferredUntil = now + MAX_DEFERRAL;
-        }
-        pause = waiters > 1 ? Math.min(MAX_PAUSE, PAUSE_FACTOR * (now - startedAt)) : 0;
+    /** Notes a queued write; returns whether it makes the queue due earlier. */
+    boolean add(long bytes, int waiters, boolean deferrable, long now) {
+        long before = delay(now);
+        queued.bytes += bytes;
+        queued.waiters += waiters;
+        queued.urgent |= !deferrable;
+        long elapsed = now - endedAt;
+        queued.joinedLate |= waiters > 0 && elapsed > pause / 2 && elapsed <= pause;
+        return delay(now) < before;
     }
 
-    /** The nanoseconds until the queued writes are due; not positive if they are. */
-    long delay(boolean urgent, long bytes, long now) {
-        if (!enabled || bytes >= FULL_BYTES) {
-            return 0;
+    /** The nanoseconds until the queued writes are due; 0 if they are. */
+    long delay(long now) {
+        return !enabled || queued.isFull()
+                ? 0
+                : Math.max(0, (queued.urgent ? endedAt + pause : deferredUntil) - now);
+    }
+
+    /** The queued writes are being committed. */
+    void begin() {
+        committing = queued;
+        queued = new Group();
+    }
+
+    /** Their commit has ended. */
+    void end(long startedAt, long now) {
+        endedAt = now;
+        if (committing.waiters > 0) {
+            deferredUntil = now + MAX_DEFERRAL;
+            adapt(committing.waiters > 1);
         }
-        return (urgent ? endedAt + pause : deferredUntil) - now;
+        long limit = committing.isFull() ? MAX_PAUSE_AFTER_FULL : MAX_PAUSE;
+        pause = pausesLeft > 0 ? Math.min(limit, PAUSE_FACTOR * (now - startedAt)) : 0;
+    }
+
+    private void adapt(boolean shared) {
+        if (pausesLeft == 0) {
+            if (shared && --commitsUntilRetry <= 0) {
+                pausesLeft = MAX_USELESS_PAUSES;
+            }
+        } else if (shared && committing.joinedLate) {
+            pausesLeft = MAX_USELESS_PAUSES;
+        } else if (--pausesLeft == 0) {
+            commitsUntilRetry = RETRY_COMMITS;
+        }
     }
 }

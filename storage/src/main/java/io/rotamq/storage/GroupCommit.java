@@ -25,7 +25,10 @@ final class GroupCommit {
     private final StoreHealth health;
     private final SpaceReclaimer reclaimer;
     private final long limit;
+
+    /** Guarded by the lock. */
     private final CommitPacer pacer;
+
     private final Thread thread;
     private final Activity.Counts counts = new Activity.Counts();
 
@@ -37,9 +40,6 @@ final class GroupCommit {
     private List<WriteRequest> queue = new ArrayList<>();
     private List<WriteRequest> spare = new ArrayList<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-
-    /** Whether one of the queued requests is not deferrable. */
-    private boolean urgent;
 
     private boolean closing;
     private boolean closed;
@@ -90,14 +90,15 @@ final class GroupCommit {
 
     /** Wakes the thread only if the request changes when the queue is due. */
     private void enqueue(WriteRequest request) {
-        long before = queuedBytes.getAndAdd(request.bytes());
+        queuedBytes.addAndGet(request.bytes());
         queue.add(request);
-        boolean firstUrgent = !urgent && !request.isDeferrable();
-        urgent |= firstUrgent;
-        boolean fills =
-                before < CommitPacer.FULL_BYTES
-                        && before + request.bytes() >= CommitPacer.FULL_BYTES;
-        if (queue.size() == 1 || firstUrgent || fills) {
+        boolean dueEarlier =
+                pacer.add(
+                        request.bytes(),
+                        request.waiters(),
+                        request.isDeferrable(),
+                        System.nanoTime());
+        if (queue.size() == 1 || dueEarlier) {
             notEmpty.signal();
         }
     }
@@ -191,7 +192,7 @@ final class GroupCommit {
             }
             List<WriteRequest> group = queue;
             queue = spare;
-            urgent = false;
+            pacer.begin();
             spare = group;
             return group;
         } finally {
@@ -215,24 +216,21 @@ final class GroupCommit {
     }
 
     private long delay() {
-        return queue.isEmpty() || closing
-                ? 0
-                : pacer.delay(urgent, queuedBytes.get(), System.nanoTime());
+        return queue.isEmpty() || closing ? 0 : pacer.delay(System.nanoTime());
     }
 
     private void commit(List<WriteRequest> group) {
         long start = System.nanoTime();
         long bytes = 0;
-        int waiters = 0;
+
         for (WriteRequest request : group) {
             bytes += request.bytes();
-            waiters += request.waiters();
         }
         write(group);
         long end = System.nanoTime();
-        pacer.committed(waiters, start, end);
+
         counts.addGroup(group.size(), bytes, end - start);
-        release(bytes);
+        release(bytes, start, end);
         for (WriteRequest request : group) {
             complete(request);
         }
@@ -283,9 +281,10 @@ final class GroupCommit {
         }
     }
 
-    private void release(long bytes) {
+    private void release(long bytes, long start, long end) {
         lock.lock();
         try {
+            pacer.end(start, end);
             queuedBytes.addAndGet(-bytes);
             notFull.signalAll();
         } finally {
