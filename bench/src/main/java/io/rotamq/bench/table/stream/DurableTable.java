@@ -54,6 +54,9 @@ public final class DurableTable implements Table {
             nodes.add(build.withHeap("1g").node());
         }
         for (String type : TYPES) {
+            if (!harness.wants(streamLabel(type))) {
+                continue; // a baseline may have no streams
+            }
             String load = "";
             for (Node node : nodes) {
                 load = StreamSetup.declare(node, type, StreamSetup.PARTITIONS, type);
