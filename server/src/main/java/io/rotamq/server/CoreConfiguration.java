@@ -24,7 +24,8 @@ final class CoreConfiguration {
                         queueBytes(configuration),
                         configuration.storage().residentMessages(),
                         configuration.sessions().fixedLength(),
-                        configuration.sessions().fixedBytes()));
+                        configuration.sessions().fixedBytes(),
+                        configuration.storage().queueBytes() != StoreSettings.QUARTER_OF_DISK));
     }
 
     /** The data directory exists by now, since the store is open. */

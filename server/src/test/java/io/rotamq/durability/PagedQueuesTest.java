@@ -6,10 +6,13 @@ import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Numbered;
+import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +52,40 @@ class PagedQueuesTest {
         fillAndKill(load, "limits.memory=40%");
         try (BrokerProcess broker = start("data", "limits.memory=40%")) {
             drain(broker.port(), load);
+        }
+    }
+
+    /** Each queue is within its own limit, and beyond its share of a quarter of the disk. */
+    @Test
+    void aSmallDiskDoesNotShortenQueues() throws IOException {
+        int count = 350;
+        try (SmallDisk disk = SmallDisk.mount(directory, 320);
+                BrokerProcess broker =
+                        disk.start(
+                                "storage.reserve=16MiB",
+                                "storage.write-buffers=8MiB",
+                                "session.max-queued-bytes=1GiB",
+                                "sharing.backlog.slow-limit=0s")) {
+            int port = broker.port();
+            subscribeAndLeave(port, "worker", "$share/g/jobs");
+            subscribeAndLeave(port, "reader", "jobs");
+            subscribeAndLeave(port, "second", "jobs");
+            publishCompressible(port, count);
+
+            for (String clientId : List.of("worker", "reader", "second")) {
+                expect(port, clientId, 0, 1, count);
+            }
+        }
+    }
+
+    /** Quotas count the bytes before compression, so the disk itself stays far from full. */
+    private static void publishCompressible(int port, int count) {
+        try (RawClient publisher = connect(port, "publisher")) {
+            for (int i = 0; i < count; i++) {
+                byte[] payload = ByteBuffer.allocate(100_000).putInt(i).array();
+                PublishPacket packet = PublishPacket.of("jobs", "").qos(1, 1).payload(payload);
+                assertThat(publisher.publish(packet).code()).isZero();
+            }
         }
     }
 

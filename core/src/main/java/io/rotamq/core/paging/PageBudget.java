@@ -90,6 +90,18 @@ public final class PageBudget {
         return disk.quota(held, online);
     }
 
+    /**
+     * The least quota of a queue. With the automatic budget that is what it could hold without
+     * paging, which a small disk or the copies of a fan-out would otherwise reduce.
+     *
+     * @param limit the queue's own limit in bytes
+     * @param resident the bytes that it has in memory
+     */
+    public long minimumQuota(long limit, long resident, boolean online) {
+        long unpaged = settings.fixedDisk() ? 0 : Math.min(limit, memory.quota(resident, online));
+        return Math.max(residentBytes(), unpaged);
+    }
+
     void add(long count, long bytes) {
         messages.addAndGet(count);
         disk.charge(bytes);

@@ -61,6 +61,11 @@ public final class PagedQueue<T> {
         /** The stored message of a tail entry; null if it has none. */
         @Nullable StoredMessage stored(T entry);
 
+        /** See {@link PageBudget#minimumQuota}. */
+        default long minimumQuota(boolean online) {
+            return 0;
+        }
+
         /** Whether the runs must stay as they are. */
         default boolean isFrozen() {
             return false;
@@ -172,7 +177,7 @@ public final class PagedQueue<T> {
 
     /** The bytes at which the whole queue counts as full. */
     public long quota(boolean online) {
-        return Math.max(pager.budget().quota(bytes, online), pager.budget().residentBytes());
+        return Math.max(pager.budget().quota(bytes, online), host.minimumQuota(online));
     }
 
     /**

@@ -136,22 +136,30 @@ public record CoreSettings(
      * @param fixedLength whether the operator has set {@link Sessions#maximumQueued}, so that it
      *     always holds
      * @param fixedBytes the same for {@link Sessions#maximumQueuedBytes}
+     * @param fixedDisk whether the operator has set {@code maximumBytes}, so that its quotas may be
+     *     below a queue's own limit
      */
     public record Paging(
             long maximumBytes,
             int pageBytes,
             int residentMessages,
             boolean fixedLength,
-            boolean fixedBytes) {
+            boolean fixedBytes,
+            boolean fixedDisk) {
         /** Below the lengths at which a backlog nears a default limit. */
         public static final int RESIDENT_MESSAGES = 8_192;
 
-        public static final Paging OFF = of(0, RESIDENT_MESSAGES, true, true);
+        public static final Paging OFF = of(0, RESIDENT_MESSAGES, true, true, true);
 
         /** With the usual size of a page. */
         public static Paging of(
-                long maximumBytes, int residentMessages, boolean fixedLength, boolean fixedBytes) {
-            return new Paging(maximumBytes, 512 << 10, residentMessages, fixedLength, fixedBytes);
+                long maximumBytes,
+                int residentMessages,
+                boolean fixedLength,
+                boolean fixedBytes,
+                boolean fixedDisk) {
+            return new Paging(
+                    maximumBytes, 512 << 10, residentMessages, fixedLength, fixedBytes, fixedDisk);
         }
     }
 }

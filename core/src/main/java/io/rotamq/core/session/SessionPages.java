@@ -116,6 +116,12 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         return Objects.requireNonNull(entry.ref()).stored();
     }
 
+    @Override
+    public long minimumQuota(boolean online) {
+        long limit = session.port.settings().sessions().maximumQueuedBytes();
+        return pager.budget().minimumQuota(limit, state.queue.bytes(), online);
+    }
+
     /** Every snapshot of a migrating session must announce the same runs. */
     @Override
     public boolean isFrozen() {

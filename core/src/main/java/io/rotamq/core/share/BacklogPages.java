@@ -173,6 +173,12 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     }
 
     @Override
+    public long minimumQuota(boolean online) {
+        long limit = group.settings().backlog().maximumBytes();
+        return budget.minimumQuota(limit, group.quota.held(), online);
+    }
+
+    @Override
     public void resized(long messages, long bytes) {
         group.pending.addPaged(messages, bytes);
         group.quota.addPaged(messages, bytes);

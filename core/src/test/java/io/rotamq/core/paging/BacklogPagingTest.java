@@ -104,7 +104,7 @@ class BacklogPagingTest {
     void behavesAsFullAtItsQuotaOfDisk() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(80_000, 1_000, 8, false, false),
+                        new CoreSettings.Paging(80_000, 1_000, 8, false, false, true),
                         PagingRig.group(StrategyName.RANDOM, Set.of()));
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 600);
@@ -113,6 +113,37 @@ class BacklogPagingTest {
         List<Integer> received = rig.drain(rig.connect("worker"));
         assertThat(received).isEqualTo(range(601 - received.size(), 600));
         assertThat(received.size() + rig.dropped(DropReason.BACKLOG_FULL)).isEqualTo(600);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RANDOM", "KEY_SHARED"})
+    void continuesInMemoryUpToItsOwnLimitWhenTheAutomaticBudgetIsFull(StrategyName strategy) {
+        rig = new PagingRig(PagingRig.SMALL_DISK, PagingRig.group(strategy, Set.of()));
+        rig.subscribe("worker", GROUP, 1).drop();
+        rig.publish("t", 1, 1, 1_500);
+        assertThat(group().paged().bytes()).isBetween(80_000L, 81_000L);
+        assertThat(group().paged().quota()).isEqualTo(1 << 20);
+
+        rig.broker.crash();
+
+        assertThat(rig.drain(rig.connect("worker"))).isEqualTo(range(1, 1_500));
+        rig.assertEmpty();
+    }
+
+    @Test
+    void dropsTheOldestAtItsOwnLimitWhenTheAutomaticBudgetIsFull() {
+        rig = new PagingRig(PagingRig.SMALL_DISK, PagingRig.group(StrategyName.RANDOM, Set.of()));
+        rig.subscribe("worker", GROUP, 1).drop();
+        rig.publish("t", 1, 1, 12_000);
+
+        List<Integer> received = rig.drain(rig.connect("worker"));
+        assertThat(received)
+                .hasSizeGreaterThan(5_000)
+                .isEqualTo(range(12_001 - received.size(), 12_000));
+        assertThat(rig.dropped(DropReason.BACKLOG_FULL))
+                .isEqualTo(12_000 - received.size())
+                .isPositive();
+        rig.assertEmpty();
     }
 
     @Test

@@ -22,7 +22,11 @@ final class PagingRig {
     static final int RESIDENT = 16;
     static final int QUEUE_LIMIT = 20;
     static final CoreSettings.Paging PAGING =
-            new CoreSettings.Paging(1L << 30, 1_000, RESIDENT, false, false);
+            new CoreSettings.Paging(1L << 30, 1_000, RESIDENT, false, false, false);
+
+    /** An automatic budget that about 500 messages fill. */
+    static final CoreSettings.Paging SMALL_DISK =
+            new CoreSettings.Paging(80_000, 1_000, 8, false, false, false);
 
     final DurableBroker broker;
 
@@ -41,13 +45,27 @@ final class PagingRig {
 
     /** Keyed by topic, with small default limits and no slowing of publishers. */
     static GroupSettings group(StrategyName strategy, Set<GroupSettings.BacklogLimit> fixed) {
+        return group(strategy, fixed, 50, 40);
+    }
+
+    static GroupSettings group(
+            StrategyName strategy,
+            Set<GroupSettings.BacklogLimit> fixed,
+            int messages,
+            int keyMessages) {
         return new GroupSettings(
                 "test",
                 new GroupSettings.Choice(
                         strategy, GroupSettings.InitialPick.RANDOM, RoutingKey.BY_TOPIC),
                 GroupSettings.OfflineMembers.SKIP,
                 new GroupSettings.BacklogLimits(
-                        GroupSettings.Overflow.DROP_OLDEST, 50, 1 << 20, 40, 50, 0, fixed),
+                        GroupSettings.Overflow.DROP_OLDEST,
+                        messages,
+                        1 << 20,
+                        keyMessages,
+                        50,
+                        0,
+                        fixed),
                 100);
     }
 

@@ -46,15 +46,25 @@ class PagingSimulationTest {
 
     @Test
     void everyMessageArrivesOnceAndInOrder() {
+        assertThat(runSeeds(false)).as("messages that were paged").isGreaterThan(50L * SEEDS);
+    }
+
+    /** Queues within their own limits continue in memory whenever the automatic budget is full. */
+    @Test
+    void aSmallDiskLosesAndReordersNothing() {
+        assertThat(runSeeds(true)).as("messages that were paged").isGreaterThan(20L * SEEDS);
+    }
+
+    private static long runSeeds(boolean smallDisk) {
         long paged = 0;
         for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
             try {
-                paged += new Run(seed).run();
+                paged += new Run(seed, smallDisk).run();
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
         }
-        assertThat(paged).as("messages that were paged").isGreaterThan(50L * SEEDS);
+        return paged;
     }
 
     private static final class Run {
@@ -70,10 +80,12 @@ class PagingSimulationTest {
         /** Whether the sender waits for the subscriber, so that paging often begins and ends. */
         private final boolean catchesUp;
 
+        private final boolean smallDisk;
         private boolean wasPaging;
         private int crashAt = -1;
 
-        Run(int seed) {
+        Run(int seed, boolean smallDisk) {
+            this.smallDisk = smallDisk;
             random = new Random(seed);
             catchesUp = seed % 2 != 0;
             // With pages much shorter than the head may be, paging can end while there is a tail.
@@ -81,7 +93,7 @@ class PagingSimulationTest {
             CoreSettings usual = CoreSettings.defaults(2);
             CoreSettings.Limits limits =
                     new CoreSettings.Limits(
-                            random.nextBoolean() ? 40_000 : 1 << 24,
+                            random.nextBoolean() && !smallDisk ? 40_000 : 1 << 24,
                             65_536,
                             10_000,
                             100,
@@ -101,16 +113,21 @@ class PagingSimulationTest {
                                     SharingSettings.of(anyRule()))
                             .with(
                                     new CoreSettings.Paging(
-                                            1L << 30,
+                                            smallDisk ? 500 + random.nextInt(5_000) : 1L << 30,
                                             100 + random.nextInt(catchesUp ? 300 : 900),
                                             resident,
+                                            false,
                                             false,
                                             false));
             broker = new DurableBroker(settings);
         }
 
         private GroupSettings anyRule() {
-            return PagingRig.group(STRATEGIES.get(random.nextInt(STRATEGIES.size())), Set.of());
+            StrategyName strategy = STRATEGIES.get(random.nextInt(STRATEGIES.size()));
+            // While the budget is full, a backlog cannot begin to page, so its length limit holds.
+            return smallDisk
+                    ? PagingRig.group(strategy, Set.of(), 1_000, 1_000)
+                    : PagingRig.group(strategy, Set.of());
         }
 
         long run() {

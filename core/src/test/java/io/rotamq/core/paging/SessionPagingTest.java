@@ -72,7 +72,7 @@ class SessionPagingTest {
     void aLimitThatTheOperatorHasSetHolds() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false),
+                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false),
                         GroupSettings.DEFAULTS);
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 100);
@@ -85,7 +85,7 @@ class SessionPagingTest {
     void dropsTheOldestAtItsQuotaOfDisk() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(80_000, 1_000, 4, false, false),
+                        new CoreSettings.Paging(80_000, 1_000, 4, false, false, true),
                         GroupSettings.DEFAULTS);
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 600);
@@ -97,13 +97,53 @@ class SessionPagingTest {
     }
 
     @Test
+    void continuesInMemoryUpToItsOwnLimitWhenTheAutomaticBudgetIsFull() {
+        rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
+        rig.subscribe("slow", "t", 1);
+        rig.publish("t", 1, 1, 1_500);
+        assertThat(rig.broker.node().pageBudget().used()).isBetween(80_000L, 81_000L);
+
+        rig.broker.crash();
+
+        assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, 1_500));
+        rig.assertEmpty();
+    }
+
+    @Test
+    void dropsTheOldestAtItsOwnLimitWhenTheAutomaticBudgetIsFull() {
+        rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
+        DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
+        rig.publish("t", 1, 1, 12_000);
+        long held = rig.broker.node().pageBudget().used() + rig.broker.node().memoryUsed();
+
+        List<Integer> received = rig.drain(slow);
+        assertThat(held).isBetween(1L << 20, 3L << 19);
+        assertThat(received).isSorted().endsWith(12_000);
+        assertThat(rig.dropped(DropReason.QUEUE_FULL))
+                .isEqualTo(12_000 - received.size())
+                .isPositive();
+        rig.assertEmpty();
+    }
+
+    @Test
+    void sessionsThatShareTheirMessagesLoseNoneToTheirCopiesOnDisk() {
+        rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
+        List<DurableBroker.Peer> readers =
+                range(1, 8).stream().map(i -> rig.subscribe("slow" + i, "t", 1)).toList();
+        rig.publish("t", 1, 1, 400);
+
+        readers.forEach(reader -> assertThat(rig.drain(reader)).isEqualTo(range(1, 400)));
+        rig.assertEmpty();
+    }
+
+    @Test
     void keepsItsPagesWhenPagingIsTurnedOff() {
         rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 400);
 
         rig.broker.crash(
                 PagingRig.settings(
-                        CoreSettings.Paging.of(0, 16, false, false), GroupSettings.DEFAULTS));
+                        CoreSettings.Paging.of(0, 16, false, false, true), GroupSettings.DEFAULTS));
 
         assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, 400));
     }

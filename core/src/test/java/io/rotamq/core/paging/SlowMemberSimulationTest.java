@@ -86,6 +86,7 @@ class SlowMemberSimulationTest {
                             400 + random.nextInt(900),
                             2 + random.nextInt(22),
                             false,
+                            false,
                             false);
             broker =
                     new DurableBroker(

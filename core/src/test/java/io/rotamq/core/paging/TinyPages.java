@@ -12,6 +12,7 @@ public final class TinyPages {
             return CoreSettings.Paging.OFF;
         }
         int pageBytes = seed % 3 == 0 ? 100 : 500;
-        return new CoreSettings.Paging(1L << 30, pageBytes, seed % 5 < 3 ? 2 : 3, false, false);
+        return new CoreSettings.Paging(
+                1L << 30, pageBytes, seed % 5 < 3 ? 2 : 3, false, false, false);
     }
 }
