@@ -76,7 +76,7 @@ components:
         memory-bytes: {type: integer}
         memory-limit: {type: integer}
         disk-bytes: {type: [integer, "null"], description: Queued messages that were moved to disk.}
-        disk-limit: {type: [integer, "null"], description: The value of storage.queues.max-bytes.}
+        disk-limit: {type: [integer, "null"], description: The current value of storage.queues.max-bytes.}
         counters: {$ref: "#/components/schemas/Counts"}
         dropped: {$ref: "#/components/schemas/Counts"}
     NodeStatus:

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +77,24 @@ class PagedQueuesTest {
             for (String clientId : List.of("worker", "reader", "second")) {
                 expect(port, clientId, 0, 1, count);
             }
+        }
+    }
+
+    @Test
+    void theAutomaticBudgetFollowsTheFreeSpace() throws IOException {
+        try (SmallDisk disk = SmallDisk.mount(directory, 200);
+                BrokerProcess broker =
+                        disk.start(
+                                "storage.reserve=20MiB",
+                                "storage.write-buffers=8MiB",
+                                BrokerProcess.ADMINISTERED);
+                Admin admin = broker.admin()) {
+            Callable<Double> mebibytes =
+                    () -> admin.metric("rotamq_queue_disk_limit_bytes") / (1 << 20);
+            disk.fill(60);
+            Awaitility.await().until(mebibytes, limit -> limit > 15 && limit < 21);
+            disk.empty();
+            Awaitility.await().until(mebibytes, limit -> limit == 50);
         }
     }
 

@@ -150,6 +150,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return outage == null ? health.state() : outage;
     }
 
+    @Override
+    public long spareBytes() {
+        return health.spareBytes();
+    }
+
     /** Internal. See {@link Replicator#nodesNearlyFull}; empty for an unreplicated store. */
     public String nodesNearlyFull() {
         return replicator == null ? "" : replicator.nodesNearlyFull();

@@ -29,6 +29,7 @@ final class StoreHealth {
     private final long reserve;
     private final Supplier<String> nodesNearlyFull;
     private volatile State state = ACCEPTING;
+    private volatile long spareBytes = Long.MAX_VALUE;
     private @Nullable Failure fatal;
     private long lastCheck;
 
@@ -44,6 +45,10 @@ final class StoreHealth {
 
     State state() {
         return state;
+    }
+
+    long spareBytes() {
+        return spareBytes;
     }
 
     boolean isNearlyFull() {
@@ -88,6 +93,7 @@ final class StoreHealth {
 
     /** Writes resume only 10% above the reserve, so that the state does not flap. */
     private boolean update(long free) {
+        spareBytes = free - reserve;
         if (free < reserve) {
             if (!isNearlyFull()) {
                 LOG.warn("the disk is nearly full: {}", describe(free, reserve));

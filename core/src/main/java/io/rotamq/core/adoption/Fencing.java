@@ -128,6 +128,11 @@ public final class Fencing {
         public long queueLimit() {
             return store.queueLimit();
         }
+
+        @Override
+        public long spareBytes() {
+            return store.spareBytes();
+        }
     }
 
     private final class GuardedRegistry implements Registry {

@@ -16,22 +16,24 @@ public final class PageBudget {
 
     private final CoreSettings.Paging settings;
     private final MemoryBudget memory;
-    private final MemoryBudget disk;
+    private final AtomicLong used = new AtomicLong();
     private final AtomicLong messages = new AtomicLong();
     private volatile boolean understood = true;
+    private volatile long limit;
 
     public PageBudget(CoreSettings.Paging settings, MemoryBudget memory) {
         this.settings = settings;
         this.memory = memory;
-        this.disk = new MemoryBudget(settings.maximumBytes());
+        this.limit = settings.maximumBytes();
     }
 
+    /** The limit that is in force. */
     public long limit() {
-        return disk.limit();
+        return limit;
     }
 
     public long used() {
-        return disk.used();
+        return used.get();
     }
 
     public long messages() {
@@ -40,7 +42,7 @@ public final class PageBudget {
 
     /** Whether queues may begin to page. */
     public boolean isEnabled() {
-        return understood && limit() > 0;
+        return understood && settings.maximumBytes() > 0;
     }
 
     /** Whether every node could adopt or receive a paged queue. */
@@ -82,28 +84,51 @@ public final class PageBudget {
         return Math.max(1, isMemoryShort() ? usual / 4 : usual);
     }
 
-    boolean hasRoom() {
-        return used() < limit();
-    }
-
-    long quota(long held, boolean online) {
-        return disk.quota(held, online);
+    /**
+     * Keeps the automatic budget within half of what would be free without pages, so that a lagging
+     * consumer cannot fill the disk and have every publish refused.
+     *
+     * @param spareBytes the free space beyond the reserve
+     */
+    void followFreeSpace(long spareBytes) {
+        if (!settings.fixedDisk()) {
+            limit = Math.clamp(spareBytes / 2 + used() / 2, 0, settings.maximumBytes());
+        }
     }
 
     /**
-     * The least quota of a queue. With the automatic budget that is what it could hold without
-     * paging, which a small disk or the copies of a fan-out would otherwise reduce.
+     * @param overdraft whether the automatic budget may be exceeded by the memory limit, which is
+     *     what queues would store without paging
+     */
+    boolean hasRoom(boolean overdraft) {
+        return used() - limit < (overdraft && !settings.fixedDisk() ? memory.limit() : 0);
+    }
+
+    long quota(long held, boolean online) {
+        return MemoryBudget.quota(limit, held, used(), online);
+    }
+
+    /**
+     * The least quota of a queue that drops its oldest messages. With the automatic budget that is
+     * what it could hold without paging, which a small disk or the copies of a fan-out would
+     * otherwise reduce.
      *
      * @param limit the queue's own limit in bytes
      * @param resident the bytes that it has in memory
      */
     public long minimumQuota(long limit, long resident, boolean online) {
-        long unpaged = settings.fixedDisk() ? 0 : Math.min(limit, memory.quota(resident, online));
-        return Math.max(residentBytes(), unpaged);
+        return minimumQuota(Math.min(limit, memory.quota(resident, online)));
+    }
+
+    /**
+     * The same for a queue that has publishes refused at its memory quota, and drops none there.
+     */
+    public long minimumQuota(long limit) {
+        return Math.max(residentBytes(), settings.fixedDisk() ? 0 : limit);
     }
 
     void add(long count, long bytes) {
         messages.addAndGet(count);
-        disk.charge(bytes);
+        used.addAndGet(bytes);
     }
 }

@@ -66,6 +66,11 @@ public final class PagedQueue<T> {
             return 0;
         }
 
+        /** Whether a tail that stays in memory would hold up more than this queue's growth. */
+        default boolean needsOverdraft() {
+            return false;
+        }
+
         /** Whether the runs must stay as they are. */
         default boolean isFrozen() {
             return false;
@@ -323,23 +328,26 @@ public final class PagedQueue<T> {
         }
     }
 
+    /** Whether the disk has room for more of this queue. */
+    public boolean canSpill() {
+        return pager.canSpill(host.needsOverdraft());
+    }
+
     /** False if it must be called again after a commit. */
     boolean service() {
         if (closed || host.isFrozen()) {
             return true;
         }
         host.refill();
-        if (closed || tail.isEmpty() || !pager.canSpill()) {
+        if (closed || tail.isEmpty() || !canSpill()) {
             return true;
         }
-        while (!tail.isEmpty()
-                && pager.canSpill()
-                && pager.mayWrite(host.stored(tail.getFirst()))) {
+        while (!tail.isEmpty() && canSpill() && pager.mayWrite(host.stored(tail.getFirst()))) {
             host.spill(tail.removeFirst(), last());
         }
         saveChanges(last());
         host.refill();
-        return closed || tail.isEmpty() || !pager.canSpill();
+        return closed || tail.isEmpty() || !canSpill();
     }
 
     void tick() {

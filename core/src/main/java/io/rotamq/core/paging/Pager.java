@@ -99,13 +99,17 @@ public final class Pager {
     }
 
     /** Whether a queue may begin to page. */
-    public boolean canPage() {
-        return budget.isEnabled() && canSpill();
+    public boolean canPage(boolean overdraft) {
+        return budget.isEnabled() && canSpill(overdraft);
     }
 
-    /** Whether the disk has room. Without a quorum, writes only wait. */
-    public boolean canSpill() {
-        return budget.hasRoom() && (journal.accepts() || journal.isUnavailable());
+    /**
+     * Whether the disk has room. Without a quorum, writes only wait.
+     *
+     * @param overdraft see {@link PageBudget#hasRoom}
+     */
+    boolean canSpill(boolean overdraft) {
+        return budget.hasRoom(overdraft) && (journal.accepts() || journal.isUnavailable());
     }
 
     /** The message of a record, which is not stored anywhere else. */
@@ -220,6 +224,7 @@ public final class Pager {
 
     /** Call once a second. */
     public void tick() {
+        budget.followFreeSpace(store.spareBytes());
         List.copyOf(queues).forEach(PagedQueue::tick);
     }
 }

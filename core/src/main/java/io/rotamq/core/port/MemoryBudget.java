@@ -117,6 +117,11 @@ public final class MemoryBudget {
 
     /** The quota if {@code total} bytes were in use. */
     public long quota(long held, long total, boolean online) {
+        return quota(limit, held, total, online);
+    }
+
+    /** Internal. The same rule for any limit. */
+    public static long quota(long limit, long held, long total, boolean online) {
         long others = Math.max(0, total - held);
         long available = Math.max(0, (online ? limit : limit - limit / 8) - others);
         return available - available / 4;

@@ -166,6 +166,14 @@ public interface Store {
     long queueLimit();
 
     /**
+     * Internal. The disk space that was free beyond the reserve at the latest check; negative while
+     * the store is nearly full.
+     */
+    default long spareBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Whether it may delay its next commit to collect more writes. A writer then gains nothing by
      * batching them itself.
      */

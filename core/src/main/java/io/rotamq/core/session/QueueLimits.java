@@ -124,7 +124,7 @@ final class QueueLimits {
         return store != null
                 && state.writer.isDurable()
                 && state.record().migrationState() == MigrationState.LOCAL
-                && store.pager().canPage();
+                && store.pager().canPage(false);
     }
 
     /** Whether so many times what it holds in memory would be too much to stay there. */
@@ -200,6 +200,13 @@ final class QueueLimits {
         long size = queue.totalBytes() - bytes;
         return port.settings().sessions().dropOldest()
                 && (length > maximumLength(length) || size > maximumBytes(size));
+    }
+
+    /** Whether it holds half of either configured limit. */
+    boolean isHalfFull() {
+        CoreSettings.Sessions limits = port.settings().sessions();
+        return queue.totalSize() >= limits.maximumQueued() / 2
+                || queue.totalBytes() >= limits.maximumQueuedBytes() / 2;
     }
 
     long heldBytes() {

@@ -10,6 +10,7 @@ import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.PageRun;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
+import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
@@ -37,6 +38,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** How long such a node may still complete its run. Until then the session keeps paging. */
     private static final long GIVE_UP_MILLIS = 24 * 3_600_000;
 
+    /** Messages with the same expiry interval can be queued slightly out of order. */
+    private static final long EXPIRY_TOLERANCE_MILLIS = 1_000;
+
     final PagedQueue<QueuedDelivery> paged;
 
     private final Session session;
@@ -49,6 +53,12 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
+
+    /** The latest deadline on disk; unknown for stored runs. */
+    private long latestDeadline = Long.MAX_VALUE;
+
+    /** When a paged message first expires behind one that does not. */
+    private long hiddenExpiryAt = Long.MAX_VALUE;
 
     /** Whether the latest read found nothing but messages to drop. */
     private boolean dropping;
@@ -107,7 +117,15 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     private void append(PageRun run, Message message, DeliveryRecord.Options options) {
-        dueAt = paged.messages() == 0 ? deadline(message) : dueAt;
+        long deadline = deadline(message);
+        if (paged.messages() == 0) {
+            dueAt = deadline;
+            latestDeadline = deadline;
+            hiddenExpiryAt = Long.MAX_VALUE;
+        } else if (message.expires() && deadline < latestDeadline - EXPIRY_TOLERANCE_MILLIS) {
+            hiddenExpiryAt = Math.min(hiddenExpiryAt, deadline);
+        }
+        latestDeadline = Math.max(latestDeadline, deadline);
         paged.append(run, message, options);
     }
 
@@ -118,8 +136,17 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public long minimumQuota(boolean online) {
-        long limit = session.port.settings().sessions().maximumQueuedBytes();
-        return pager.budget().minimumQuota(limit, state.queue.bytes(), online);
+        CoreSettings.Sessions limits = session.port.settings().sessions();
+        return limits.dropOldest()
+                ? pager.budget()
+                        .minimumQuota(limits.maximumQueuedBytes(), state.queue.bytes(), online)
+                : pager.budget().minimumQuota(limits.maximumQueuedBytes());
+    }
+
+    /** Otherwise the tail could be sent only by giving up the runs that other nodes still hold. */
+    @Override
+    public boolean needsOverdraft() {
+        return paged.runs().size() > 1;
     }
 
     /** Every snapshot of a migrating session must announce the same runs. */
@@ -139,7 +166,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         boolean drained = paged.runs().size() == 1 && first().isEmpty();
         if (drained
                 && (paged.tail().isEmpty()
-                        || !pager.canSpill()
+                        || !paged.canSpill()
                         || !session.outbox.limits.exceedsMemory(2))) {
             finish();
         } else if (!first().isEmpty() && wanted(first()) > 0) {
@@ -169,7 +196,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     @Override
     public long wanted(PageRun run) {
         long page = pager.budget().pageBytes();
-        if (isHeadShort()) {
+        if (isHeadShort() || hidesExpired()) {
             return page;
         }
         // Usually little has to be dropped, so a whole page is read only if that was wrong.
@@ -186,8 +213,23 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             return state.queue.headBytes() < pager.budget().pageBytes()
                     && state.queue.headSize() < pager.budget().residentMessages();
         }
+        // Each session loads its own copy, so a fan-out could otherwise exhaust the heap.
         return state.queue.isEmpty()
+                && !session.port.memory().isNearlyOverdrawn()
                 && (state.inflight.bytes() == 0 || !session.port.memory().isUnderPressure());
+    }
+
+    /**
+     * Whether live messages must be loaded to reach the expired ones behind them, which count
+     * towards the limits and would soon displace them.
+     */
+    private boolean hidesExpired() {
+        return pager.clock().millis() >= hiddenExpiryAt
+                && paged.messages() > 0
+                && session.outbox.limits.isHalfFull()
+                && !session.port.memory().isUnderPressure()
+                && state.queue.headBytes() < pager.budget().residentBytes()
+                && state.queue.headSize() < pager.budget().residentMessages();
     }
 
     /** Whether the oldest message is paged and must go, after so much has gone already. */
@@ -197,7 +239,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public void read(PageRun run, List<PageRecord> page) {
-        boolean loads = isHeadShort();
+        boolean loads = isHeadShort() || hidesExpired();
         long now = pager.clock().millis();
         int taken = 0;
         long bytes = 0;
@@ -344,7 +386,10 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         if (paged.runs().size() > 1) {
             checkSenders(now);
         }
-        return paged.runs().size() > 1 || now >= dueAt || session.isOnline() || excess(0, 0);
+        return paged.runs().size() > 1
+                || now >= Math.min(dueAt, hiddenExpiryAt)
+                || session.isOnline()
+                || excess(0, 0);
     }
 
     /**
@@ -359,7 +404,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                             >= (session.port.receipts() == null
                                     ? WAIT_MILLIS
                                     : REPLICATED_WAIT_MILLIS);
-        } else if (!isFrozen() && (now - waitingSince >= GIVE_UP_MILLIS || !pager.canSpill())) {
+        } else if (!isFrozen()
+                && (now - waitingSince >= GIVE_UP_MILLIS
+                        || (!paged.tail().isEmpty() && !paged.canSpill()))) {
             paged.runs().stream()
                     .filter(run -> run.source() != 0)
                     .forEach(run -> paged.source(run, 0, 0));

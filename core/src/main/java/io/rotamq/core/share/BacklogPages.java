@@ -78,7 +78,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         boolean limitsKeys =
                 group.ordersByKey()
                         && group.settings().backlog().fixed().contains(BacklogLimit.KEY_MESSAGES);
-        return store != null && !limitsKeys && store.pager().canPage();
+        return store != null && !limitsKeys && store.pager().canPage(true);
     }
 
     /** Whether so many times what it holds in memory would be too much to stay there. */
@@ -174,8 +174,16 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
 
     @Override
     public long minimumQuota(boolean online) {
-        long limit = group.settings().backlog().maximumBytes();
-        return budget.minimumQuota(limit, group.quota.held(), online);
+        GroupSettings.BacklogLimits limits = group.settings().backlog();
+        return limits.overflow() == GroupSettings.Overflow.REJECT_NEW
+                ? budget.minimumQuota(limits.maximumBytes())
+                : budget.minimumQuota(limits.maximumBytes(), group.quota.held(), online);
+    }
+
+    /** Other members get past a slow one's messages only if those can be moved to disk. */
+    @Override
+    public boolean needsOverdraft() {
+        return true;
     }
 
     @Override
@@ -204,7 +212,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         followPolicy();
         if (paged.messages() == 0
                 && !awaitsHandOver()
-                && (!pager.canSpill() || !exceedsMemory(group, budget, 2))) {
+                && (!paged.canSpill() || !exceedsMemory(group, budget, 2))) {
             paged.close();
             IndexedHeap<BacklogQueue> ready = new IndexedHeap<>(BacklogQueue.Index.READY);
             detach().forEach(entry -> admit(entry, ready));
@@ -273,7 +281,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
      * then loaded; they can pile up if they are too large for their owner.
      */
     private boolean canPass() {
-        if (!runs.hasKeys() || !group.isConsuming() || group.isPaused() || !pager.canSpill()) {
+        if (!runs.hasKeys() || !group.isConsuming() || group.isPaused() || !paged.canSpill()) {
             return false;
         }
         return hasFewKeys() || hasRoom(0.5) || (runs.hasOwners() && !holdsTooMuch());

@@ -54,7 +54,23 @@ final class Watermarks {
         boolean behind =
                 group.pending() - offlineMessages > limits.lowWater()
                         || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2;
-        return (behind && !group.hasIdleKeyOwner()) || isNearLimit(LOW, limits, memory);
+        return (behind && !group.hasIdleKeyOwner())
+                || (isNearLimit(LOW, limits, memory) && !hasLeftDiskLimit(limits, memory));
+    }
+
+    /**
+     * A tenth of a backlog on disk can take hours to drain, far longer than publishers are slowed.
+     * So they are released once as much has drained as at the high-water mark.
+     */
+    private boolean hasLeftDiskLimit(BacklogLimits limits, MemoryBudget memory) {
+        if (group.quota.diskLimit == 0 || group.quota.isNear(LOW, memory)) {
+            return false;
+        }
+        long messages = (long) limits.highWater() - limits.lowWater();
+        long averageSize = group.pendingBytes() / Math.max(1, group.pending());
+        long bytes = Math.min(messages * averageSize, highWaterBytes(limits, memory) / 2);
+        return group.pending() + messages < (long) group.quota.maximumMessages(limits) * HIGH / 100
+                && group.pendingBytes() + bytes < group.quota.maximumBytes(limits) / 100 * HIGH;
     }
 
     /** Length of a per-key queue at which the publishers of that key are slowed. */

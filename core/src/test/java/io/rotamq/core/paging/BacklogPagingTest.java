@@ -117,11 +117,11 @@ class BacklogPagingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RANDOM", "KEY_SHARED"})
-    void continuesInMemoryUpToItsOwnLimitWhenTheAutomaticBudgetIsFull(StrategyName strategy) {
+    void growsToItsOwnLimitBeyondTheAutomaticBudget(StrategyName strategy) {
         rig = new PagingRig(PagingRig.SMALL_DISK, PagingRig.group(strategy, Set.of()));
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 1_500);
-        assertThat(group().paged().bytes()).isBetween(80_000L, 81_000L);
+        assertThat(group().paged().bytes()).isGreaterThan(2 * PagingRig.SMALL_DISK.maximumBytes());
         assertThat(group().paged().quota()).isEqualTo(1 << 20);
 
         rig.broker.crash();

@@ -149,6 +149,25 @@ class ClusterPagingTest {
     }
 
     @Test
+    void aFullAutomaticBudgetDoesNotEndTheWaitForASilentNode() {
+        world.paging = PagingRig.SMALL_DISK;
+        world.start("n4");
+        world.pass(1_100);
+        fallBehind(2);
+        ClusterClient moved = beginMove("n4");
+        ClusterWorld.Box previous = world.box("n1");
+        world.kill("n1");
+        world.pass(17_000);
+        publish("n4", "t", 2, COUNT + 1, COUNT + 1_000);
+        world.pass(3_000);
+
+        world.restart("n1", previous);
+        world.pass(3_000);
+
+        assertThat(drain(moved)).containsExactlyInAnyOrderElementsOf(range(1, COUNT + 1_000));
+    }
+
+    @Test
     void aCleanStartGetsNoPagesOfTheEarlierSession() {
         fallBehind(1);
         beginMove("n2");

@@ -31,7 +31,11 @@ final class PagingRig {
     final DurableBroker broker;
 
     PagingRig(CoreSettings.Paging paging, GroupSettings group) {
-        broker = new DurableBroker(settings(paging, group));
+        this(settings(paging, group));
+    }
+
+    PagingRig(CoreSettings settings) {
+        broker = new DurableBroker(settings);
     }
 
     static CoreSettings settings(CoreSettings.Paging paging, GroupSettings group) {
@@ -45,27 +49,13 @@ final class PagingRig {
 
     /** Keyed by topic, with small default limits and no slowing of publishers. */
     static GroupSettings group(StrategyName strategy, Set<GroupSettings.BacklogLimit> fixed) {
-        return group(strategy, fixed, 50, 40);
-    }
-
-    static GroupSettings group(
-            StrategyName strategy,
-            Set<GroupSettings.BacklogLimit> fixed,
-            int messages,
-            int keyMessages) {
         return new GroupSettings(
                 "test",
                 new GroupSettings.Choice(
                         strategy, GroupSettings.InitialPick.RANDOM, RoutingKey.BY_TOPIC),
                 GroupSettings.OfflineMembers.SKIP,
                 new GroupSettings.BacklogLimits(
-                        GroupSettings.Overflow.DROP_OLDEST,
-                        messages,
-                        1 << 20,
-                        keyMessages,
-                        50,
-                        0,
-                        fixed),
+                        GroupSettings.Overflow.DROP_OLDEST, 50, 1 << 20, 40, 50, 0, fixed),
                 100);
     }
 
@@ -102,15 +92,28 @@ final class PagingRig {
     List<Integer> drain(DurableBroker.Peer peer, IntPredicate wanted) {
         List<Integer> numbers = new ArrayList<>();
         for (broker.settle(); !peer.received.isEmpty(); broker.settle()) {
-            for (String packet : peer.news()) {
-                String[] parts = packet.replace("!", "").split("/", -1);
-                if (packet.startsWith("PUBREL")) {
-                    peer.pubcomp(Integer.parseInt(packet.substring("PUBREL ".length())));
-                } else if (parts.length == 3 && wanted.test(Integer.parseInt(parts[0]))) {
-                    numbers.add(Integer.parseInt(parts[0]));
-                    IntConsumer ack = parts[1].equals("1") ? peer::puback : peer::pubrec;
-                    ack.accept(Integer.parseInt(parts[2]));
-                }
+            numbers.addAll(acknowledge(peer, wanted));
+        }
+        return numbers;
+    }
+
+    /** Acknowledges only the deliveries that have come so far, and returns their numbers. */
+    List<Integer> acknowledgeReceived(DurableBroker.Peer peer) {
+        List<Integer> numbers = acknowledge(peer, _ -> true);
+        broker.settle();
+        return numbers;
+    }
+
+    private static List<Integer> acknowledge(DurableBroker.Peer peer, IntPredicate wanted) {
+        List<Integer> numbers = new ArrayList<>();
+        for (String packet : peer.news()) {
+            String[] parts = packet.replace("!", "").split("/", -1);
+            if (packet.startsWith("PUBREL")) {
+                peer.pubcomp(Integer.parseInt(packet.substring("PUBREL ".length())));
+            } else if (parts.length == 3 && wanted.test(Integer.parseInt(parts[0]))) {
+                numbers.add(Integer.parseInt(parts[0]));
+                IntConsumer ack = parts[1].equals("1") ? peer::puback : peer::pubrec;
+                ack.accept(Integer.parseInt(parts[2]));
             }
         }
         return numbers;

@@ -80,12 +80,10 @@ class PagingSimulationTest {
         /** Whether the sender waits for the subscriber, so that paging often begins and ends. */
         private final boolean catchesUp;
 
-        private final boolean smallDisk;
         private boolean wasPaging;
         private int crashAt = -1;
 
         Run(int seed, boolean smallDisk) {
-            this.smallDisk = smallDisk;
             random = new Random(seed);
             catchesUp = seed % 2 != 0;
             // With pages much shorter than the head may be, paging can end while there is a tail.
@@ -123,11 +121,7 @@ class PagingSimulationTest {
         }
 
         private GroupSettings anyRule() {
-            StrategyName strategy = STRATEGIES.get(random.nextInt(STRATEGIES.size()));
-            // While the budget is full, a backlog cannot begin to page, so its length limit holds.
-            return smallDisk
-                    ? PagingRig.group(strategy, Set.of(), 1_000, 1_000)
-                    : PagingRig.group(strategy, Set.of());
+            return PagingRig.group(STRATEGIES.get(random.nextInt(STRATEGIES.size())), Set.of());
         }
 
         long run() {

@@ -255,6 +255,11 @@ public final class MemoryStore implements Store {
     }
 
     @Override
+    public long spareBytes() {
+        return freeBytes - reserve;
+    }
+
+    @Override
     public long queuedBytes() {
         return queuedBytes;
     }

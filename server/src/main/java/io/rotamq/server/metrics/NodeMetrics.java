@@ -122,7 +122,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
                 (double) budget.messages());
         sink.gauge(
                 PREFIX + "queue_disk_limit_bytes",
-                "The value of storage.queues.max-bytes",
+                "The current value of storage.queues.max-bytes",
                 (double) budget.limit());
     }
 

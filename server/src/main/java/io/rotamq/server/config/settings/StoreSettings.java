@@ -115,7 +115,7 @@ public record StoreSettings(
                     "The disk space for the [long"
                         + " queues](../operations/durability.md#queues-on-disk) of persistent"
                         + " sessions and groups. Each gets a quota of it. `auto`: a quarter of the"
-                        + " disk. 0: queues stay in memory.");
+                        + " disk, or less if little is free. 0: queues stay in memory.");
     static final Setting<Integer> RESIDENT_MESSAGES =
             Setting.of(
                     "storage.queues.resident-messages",
