@@ -78,6 +78,10 @@ public final class PageBudget {
         return memory.used() > memory.limit() / 4;
     }
 
+    public long memoryLimit() {
+        return memory.limit();
+    }
+
     /** How much to read at a time. */
     public long pageBytes() {
         long usual = Math.min(settings.pageBytes(), residentBytes() / 2);

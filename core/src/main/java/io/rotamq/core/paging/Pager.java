@@ -114,11 +114,15 @@ public final class Pager {
 
     /** The message of a record, which is not stored anywhere else. */
     public Message message(PageRecord record) {
+        return message(record, new Publisher(record.content().publisher()));
+    }
+
+    /** The same, with a publisher that it shares with other messages. */
+    Message message(PageRecord record, Publisher publisher) {
         Content content = record.content();
         long identity =
                 record.identity() == 0 ? context.identities().getAsLong() : record.identity();
-        return Message.restored(
-                content, content.publish(), new Publisher(content.publisher()), identity, clock());
+        return Message.restored(content, content.publish(), publisher, identity, clock());
     }
 
     /** A rank before those of all earlier runs. */

@@ -8,6 +8,7 @@ import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.paging.KeyRuns;
 import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PageRun;
+import io.rotamq.core.paging.PagedPublishers;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.DropReason;
@@ -43,6 +44,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     private final PageBudget budget;
     private final PagedQueue<BacklogEntry> paged;
     private final KeyRuns runs;
+    private final PagedPublishers publishers;
     private GroupPolicy policy;
     private long tailCost;
 
@@ -60,6 +62,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         this.store = store;
         this.pager = store.pager();
         this.budget = pager.budget();
+        this.publishers = new PagedPublishers(budget.memoryLimit());
         this.policy = backlog.policy();
         this.paged =
                 stored.isEmpty()
@@ -159,11 +162,23 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
 
     private void write(BacklogEntry entry, PageRun run) {
         paged.append(run, entry.message(), null);
+        notePublisher(entry);
         MessageRef ref = entry.ref();
         if (ref != null) {
             store.dropPaged(ref);
         }
         owner.accounting().dequeued(group, entry);
+    }
+
+    /** Lets the paged messages of this entry's connection stay with its member. */
+    void notePublisher(BacklogEntry entry) {
+        if (isSticky()) {
+            publishers.add(entry.message());
+        }
+    }
+
+    private boolean isSticky() {
+        return policy.settings().choice().strategy() == StrategyName.STICKY;
     }
 
     @Override
@@ -336,7 +351,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
             }
             PageRun own = nextRun(run, message, full);
             if (own == null) {
-                admit(load(message), ready);
+                admit(load(isSticky() ? publishers.message(pager, record) : message), ready);
             } else {
                 paged.append(own, message, null);
                 written.add(own);

@@ -170,6 +170,7 @@ public final class GroupOwner {
         if (backlog.pages == null) {
             BacklogPages pages = new BacklogPages(this, group, Objects.requireNonNull(store), runs);
             backlog.pages = pages;
+            parts.getOrDefault(false, List.of()).forEach(pages::notePublisher);
             tail.forEach(pages::add);
             // In a cluster, messages may have been published before the group's runs were placed.
             backlog.removeFresh(entry -> BacklogPages.isBehind(entry, boundary))

@@ -1,0 +1,90 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/**
+ * The publishers of a backlog's paged messages. A page stores only the client identifier, while
+ * {@code sticky} keeps its choice with the {@link Publisher} of a connection. Beyond its capacity,
+ * it forgets the clients that it saw least recently. Internal.
+ */
+public final class PagedPublishers {
+    /** An estimate for one connection that nothing else refers to. */
+    private static final int ENTRY_BYTES = 400;
+
+    /** It may take one part in this many of the memory limit. */
+    private static final int MEMORY_SHARE = 16;
+
+    private final SequencedMap<String, Deque<Connection>> byClient =
+            new LinkedHashMap<>(0, 0.75f, true);
+    private final long capacity;
+    private long size;
+
+    private static final class Connection {
+        final Publisher publisher;
+
+        /** The arrival number of its latest known message. */
+        long lastArrival;
+
+        Connection(Publisher publisher, long lastArrival) {
+            this.publisher = publisher;
+            this.lastArrival = lastArrival;
+        }
+    }
+
+    public PagedPublishers(long memoryLimit) {
+        this.capacity = Math.max(1, memoryLimit / MEMORY_SHARE / ENTRY_BYTES);
+    }
+
+    /** Notes the publisher of a message that is paged, or that precedes the stored pages. */
+    @SuppressWarnings("ReferenceEquality") // an instance stands for a connection
+    public void add(Message message) {
+        Deque<Connection> connections = byClient.get(message.publisher().clientId());
+        Connection last = connections == null ? null : connections.getLast();
+        if (last != null && last.publisher == message.publisher()) {
+            last.lastArrival = Math.max(last.lastArrival, message.arrival());
+        } else if (last == null || last.lastArrival < message.arrival()) {
+            append(message.publisher(), message.arrival());
+        }
+    }
+
+    /** The message of a record that is loaded. A client's messages must be loaded in order. */
+    public Message message(Pager pager, PageRecord record) {
+        return pager.message(
+                record, take(record.content().publisher(), record.content().arrival()));
+    }
+
+    Publisher take(String clientId, long arrival) {
+        Deque<Connection> connections = byClient.get(clientId);
+        if (connections == null) {
+            // Its later messages must share this one.
+            Publisher unknown = new Publisher(clientId);
+            append(unknown, arrival);
+            return unknown;
+        }
+        while (connections.size() > 1 && connections.getFirst().lastArrival < arrival) {
+            connections.removeFirst();
+            size--;
+        }
+        Connection first = connections.getFirst();
+        if (connections.size() == 1 && first.lastArrival == arrival) {
+            byClient.remove(clientId);
+            size--;
+        }
+        return first.publisher;
+    }
+
+    private void append(Publisher publisher, long arrival) {
+        byClient.computeIfAbsent(publisher.clientId(), _ -> new ArrayDeque<>(1))
+                .add(new Connection(publisher, arrival));
+        size++;
+        if (size > capacity) {
+            size -= byClient.pollFirstEntry().getValue().size();
+        }
+    }
+}
