@@ -8,6 +8,7 @@ import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -176,6 +177,9 @@ final class Quiescence {
                 simulation.keys.open(group).stream()
                         .filter(o -> simulation.keys.mayWait(o, group))
                         .count();
+        if (!regime.isSkipping() && !regime.isKeyShared()) {
+            mayWait = keptForFullMembers(group);
+        }
         for (int i = 0; i < group.roster().size(); i++) {
             boolean takes = group.roster().member(i).recipient().isOnline();
             simulation.check(
@@ -184,6 +188,18 @@ final class Quiescence {
                     group.pending(),
                     group);
         }
+    }
+
+    /** Under {@code keep}, the share of an offline owner with a long queue stays in the backlog. */
+    private static long keptForFullMembers(Group group) {
+        long resident = 0;
+        for (int i = 0; i < group.roster().size(); i++) {
+            Member member = Member.of(group.roster().member(i));
+            if (!member.recipient().isOnline() && !member.recipient().hasOfflineRoom()) {
+                resident += member.backlog();
+            }
+        }
+        return resident == 0 ? 0 : resident + group.paged().messages();
     }
 
     /** {@code reject_new} also keeps what members return, and what shards admitted at one time. */
