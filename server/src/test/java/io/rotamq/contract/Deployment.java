@@ -19,6 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,7 +40,7 @@ final class Deployment implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         this.etcd = etcd;
         this.file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
-        start();
+        start(Runnable::run);
     }
 
     static Deployment standalone(Path directory, String yaml) throws IOException {
@@ -48,22 +52,30 @@ final class Deployment implements AutoCloseable {
         return new Deployment(directory, EtcdProcess.start(data), "");
     }
 
-    private void start() {
-        for (int i = 0; i < (etcd == null ? 1 : 3); i++) {
-            List<String> all = new ArrayList<>(List.of("admin.enabled=true", "admin.port=0"));
-            all.addAll(List.of("storage.enabled=true", "storage.sync=os", "storage.reserve=0"));
-            all.add("node.data=" + directory.resolve("n" + i));
-            if (etcd != null) {
-                all.addAll(
-                        List.of(
-                                "cluster.enabled=true",
-                                "cluster.node=n" + i,
-                                "cluster.link.port=0",
-                                "cluster.replicas=3",
-                                "cluster.replication.slots=3",
-                                "cluster.etcd.endpoints=" + etcd.endpoint()));
-            }
-            TestBroker node = TestBroker.configured(file, all.toArray(String[]::new));
+    private TestBroker launch(int i) {
+        List<String> all = new ArrayList<>(List.of("admin.enabled=true", "admin.port=0"));
+        all.addAll(List.of("storage.enabled=true", "storage.sync=os", "storage.reserve=0"));
+        all.add("node.data=" + directory.resolve("n" + i));
+        if (etcd != null) {
+            all.addAll(
+                    List.of(
+                            "cluster.enabled=true",
+                            "cluster.node=n" + i,
+                            "cluster.link.port=0",
+                            "cluster.replicas=3",
+                            "cluster.replication.slots=3",
+                            "cluster.etcd.endpoints=" + etcd.endpoint()));
+        }
+        return TestBroker.configured(file, all.toArray(String[]::new));
+    }
+
+    private void start(Executor starter) {
+        List<CompletableFuture<TestBroker>> starting =
+                IntStream.range(0, etcd == null ? 1 : 3)
+                        .mapToObj(i -> CompletableFuture.supplyAsync(() -> launch(i), starter))
+                        .toList();
+        for (CompletableFuture<TestBroker> each : starting) {
+            TestBroker node = each.orTimeout(2, TimeUnit.MINUTES).join();
             nodes.add(node);
             try (var admin = node.admin()) {
                 adminUrls.add(admin.url());
@@ -84,7 +96,8 @@ final class Deployment implements AutoCloseable {
     /** Stops every node while its clients are connected, and starts it again on its data. */
     void restart() {
         stop();
-        start();
+        // Together, since each waits for a majority of its store.
+        start(Thread.ofPlatform().daemon()::start);
     }
 
     private void stop() {
