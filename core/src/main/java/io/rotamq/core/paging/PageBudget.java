@@ -96,7 +96,8 @@ public final class PageBudget {
      */
     void followFreeSpace(long spareBytes) {
         if (!settings.fixedDisk()) {
-            limit = Math.clamp(spareBytes / 2 + used() / 2, 0, settings.maximumBytes());
+            // Not 0, which reports that paging is off.
+            limit = Math.min(settings.maximumBytes(), Math.max(1, spareBytes / 2 + used() / 2));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.paging;
 
-import io.rotamq.core.durable.PageRecord;
+import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import java.util.ArrayDeque;
@@ -10,8 +10,8 @@ import java.util.SequencedMap;
 
 /**
  * The publishers of a backlog's paged messages. A page stores only the client identifier, while
- * {@code sticky} keeps its choice with the {@link Publisher} of a connection. Beyond its capacity,
- * it forgets the clients that it saw least recently. Internal.
+ * {@code sticky} and {@code round_robin} keep their position with the {@link Publisher} of a
+ * connection. Beyond its capacity, it forgets the clients that it saw least recently. Internal.
  */
 public final class PagedPublishers {
     /** An estimate for one connection that nothing else refers to. */
@@ -20,9 +20,13 @@ public final class PagedPublishers {
     /** It may take one part in this many of the memory limit. */
     private static final int MEMORY_SHARE = 16;
 
+    /** With more publishers, a random start for each message is about as even. */
+    private static final int ROUND_ROBIN_CAPACITY = 1_024;
+
     private final SequencedMap<String, Deque<Connection>> byClient =
             new LinkedHashMap<>(0, 0.75f, true);
-    private final long capacity;
+    private final long memoryLimit;
+    private long capacity;
     private long size;
 
     private static final class Connection {
@@ -38,12 +42,27 @@ public final class PagedPublishers {
     }
 
     public PagedPublishers(long memoryLimit) {
-        this.capacity = Math.max(1, memoryLimit / MEMORY_SHARE / ENTRY_BYTES);
+        this.memoryLimit = memoryLimit;
+    }
+
+    /** Call before first use, and when the group's strategy may have changed. */
+    public void follow(StrategyName strategy) {
+        long most = Math.max(1, memoryLimit / MEMORY_SHARE / ENTRY_BYTES);
+        capacity =
+                switch (strategy) {
+                    case STICKY -> most;
+                    case ROUND_ROBIN -> Math.min(most, ROUND_ROBIN_CAPACITY);
+                    default -> 0;
+                };
+        trim();
     }
 
     /** Notes the publisher of a message that is paged, or that precedes the stored pages. */
     @SuppressWarnings("ReferenceEquality") // an instance stands for a connection
     public void add(Message message) {
+        if (capacity == 0) {
+            return;
+        }
         Deque<Connection> connections = byClient.get(message.publisher().clientId());
         Connection last = connections == null ? null : connections.getLast();
         if (last != null && last.publisher == message.publisher()) {
@@ -53,10 +72,11 @@ public final class PagedPublishers {
         }
     }
 
-    /** The message of a record that is loaded. A client's messages must be loaded in order. */
-    public Message message(Pager pager, PageRecord record) {
-        return pager.message(
-                record, take(record.content().publisher(), record.content().arrival()));
+    /** Gives a loaded message its publisher. A client's messages must be loaded in order. */
+    public Message restore(Message loaded) {
+        return capacity == 0
+                ? loaded
+                : loaded.withPublisher(take(loaded.publisher().clientId(), loaded.arrival()));
     }
 
     Publisher take(String clientId, long arrival) {
@@ -83,7 +103,11 @@ public final class PagedPublishers {
         byClient.computeIfAbsent(publisher.clientId(), _ -> new ArrayDeque<>(1))
                 .add(new Connection(publisher, arrival));
         size++;
-        if (size > capacity) {
+        trim();
+    }
+
+    private void trim() {
+        while (size > capacity) {
             size -= byClient.pollFirstEntry().getValue().size();
         }
     }

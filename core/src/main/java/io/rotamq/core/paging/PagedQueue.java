@@ -41,6 +41,7 @@ public final class PagedQueue<T> {
     private final Deque<T> tail = new ArrayDeque<>(1);
     private long messages;
     private long bytes;
+    private long peakBytes;
 
     /** The latest result of {@link #byteLimit}. */
     private long granted = Long.MAX_VALUE;
@@ -116,6 +117,7 @@ public final class PagedQueue<T> {
                         .toList();
         PagedQueue<T> queue = new PagedQueue<>(pager, host, sorted.getLast());
         sorted.forEach(record -> queue.runs.add(queue.count(record)));
+        queue.peakBytes = queue.bytes;
         pager.add(queue);
         return queue;
     }
@@ -192,7 +194,9 @@ public final class PagedQueue<T> {
      * @param held the bytes before that addition
      */
     public long byteLimit(long held, boolean online) {
-        granted = Math.max(quota(online), Math.min(granted, held));
+        // A drop usually frees more than was needed, which must not lower the limit each time.
+        long slack = pager.budget().pageBytes() + bytes / Math.max(1, messages);
+        granted = Math.max(quota(online), Math.min(granted, held + slack));
         return granted;
     }
 
@@ -328,9 +332,16 @@ public final class PagedQueue<T> {
         }
     }
 
-    /** Whether the disk has room for more of this queue. */
+    /**
+     * Whether the disk has room for more of this queue. It may always reuse the space that it had,
+     * or a budget that shrinks would move it into memory.
+     */
     public boolean canSpill() {
-        return pager.canSpill(host.needsOverdraft());
+        PageBudget budget = pager.budget();
+        boolean overdraft = host.needsOverdraft();
+        long reusable = overdraft ? Math.max(peakBytes, budget.pageBytes()) : peakBytes;
+        return pager.canWrite()
+                && (budget.hasRoom(overdraft) || (bytes < reusable && budget.limit() > 0));
     }
 
     /** False if it must be called again after a commit. */
@@ -343,7 +354,10 @@ public final class PagedQueue<T> {
             return true;
         }
         while (!tail.isEmpty() && canSpill() && pager.mayWrite(host.stored(tail.getFirst()))) {
+            boolean reuses = bytes < peakBytes;
             host.spill(tail.removeFirst(), last());
+            // A last message that overshoots the old space must not enlarge it.
+            peakBytes = reuses ? peakBytes : bytes;
         }
         saveChanges(last());
         host.refill();

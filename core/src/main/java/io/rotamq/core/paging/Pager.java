@@ -98,31 +98,27 @@ public final class Pager {
         context.mailbox().accept(task);
     }
 
-    /** Whether a queue may begin to page. */
-    public boolean canPage(boolean overdraft) {
-        return budget.isEnabled() && canSpill(overdraft);
-    }
-
     /**
-     * Whether the disk has room. Without a quorum, writes only wait.
+     * Whether a queue may begin to page.
      *
      * @param overdraft see {@link PageBudget#hasRoom}
      */
-    boolean canSpill(boolean overdraft) {
-        return budget.hasRoom(overdraft) && (journal.accepts() || journal.isUnavailable());
+    public boolean canPage(boolean overdraft) {
+        return budget.isEnabled() && budget.hasRoom(overdraft) && canWrite();
+    }
+
+    /** Without a quorum, writes only wait. */
+    boolean canWrite() {
+        return journal.accepts() || journal.isUnavailable();
     }
 
     /** The message of a record, which is not stored anywhere else. */
     public Message message(PageRecord record) {
-        return message(record, new Publisher(record.content().publisher()));
-    }
-
-    /** The same, with a publisher that it shares with other messages. */
-    Message message(PageRecord record, Publisher publisher) {
         Content content = record.content();
         long identity =
                 record.identity() == 0 ? context.identities().getAsLong() : record.identity();
-        return Message.restored(content, content.publish(), publisher, identity, clock());
+        return Message.restored(
+                content, content.publish(), new Publisher(content.publisher()), identity, clock());
     }
 
     /** A rank before those of all earlier runs. */

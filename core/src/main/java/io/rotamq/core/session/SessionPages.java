@@ -12,6 +12,7 @@ import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.share.MessageStore;
@@ -54,8 +55,8 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
 
-    /** The latest deadline on disk; unknown for stored runs. */
-    private long latestDeadline = Long.MAX_VALUE;
+    /** The latest deadline on disk. Of stored runs, only the first message is known. */
+    private long latestDeadline;
 
     /** When a paged message first expires behind one that does not. */
     private long hiddenExpiryAt = Long.MAX_VALUE;
@@ -122,7 +123,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             dueAt = deadline;
             latestDeadline = deadline;
             hiddenExpiryAt = Long.MAX_VALUE;
-        } else if (message.expires() && deadline < latestDeadline - EXPIRY_TOLERANCE_MILLIS) {
+        } else if (message.expires() && deadline + EXPIRY_TOLERANCE_MILLIS < latestDeadline) {
             hiddenExpiryAt = Math.min(hiddenExpiryAt, deadline);
         }
         latestDeadline = Math.max(latestDeadline, deadline);
@@ -166,7 +167,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         boolean drained = paged.runs().size() == 1 && first().isEmpty();
         if (drained
                 && (paged.tail().isEmpty()
-                        || !paged.canSpill()
+                        || !pager.canPage(false)
                         || !session.outbox.limits.exceedsMemory(2))) {
             finish();
         } else if (!first().isEmpty() && wanted(first()) > 0) {
@@ -197,7 +198,8 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     public long wanted(PageRun run) {
         long page = pager.budget().pageBytes();
         if (isHeadShort() || hidesExpired()) {
-            return page;
+            // A read returns at least one message.
+            return session.port.memory().isNearlyOverdrawn() ? 1 : page;
         }
         // Usually little has to be dropped, so a whole page is read only if that was wrong.
         boolean due = pager.clock().millis() >= dueAt;
@@ -213,21 +215,33 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             return state.queue.headBytes() < pager.budget().pageBytes()
                     && state.queue.headSize() < pager.budget().residentMessages();
         }
-        // Each session loads its own copy, so a fan-out could otherwise exhaust the heap.
         return state.queue.isEmpty()
-                && !session.port.memory().isNearlyOverdrawn()
+                && !mustWaitForMemory()
                 && (state.inflight.bytes() == 0 || !session.port.memory().isUnderPressure());
     }
 
     /**
+     * Each session loads its own copy, so a fan-out of large messages could exhaust the heap. A
+     * queue with a tail goes on, since reading is the only way to free that memory.
+     */
+    private boolean mustWaitForMemory() {
+        MemoryBudget memory = session.port.memory();
+        return memory.isNearlyOverdrawn()
+                && paged.tail().isEmpty()
+                && first().averageSize() > memory.guaranteed(false);
+    }
+
+    /**
      * Whether live messages must be loaded to reach the expired ones behind them, which count
-     * towards the limits and would soon displace them.
+     * towards the limits and would soon displace them. Loading stops well before memory is under
+     * pressure.
      */
     private boolean hidesExpired() {
+        MemoryBudget memory = session.port.memory();
         return pager.clock().millis() >= hiddenExpiryAt
                 && paged.messages() > 0
                 && session.outbox.limits.isHalfFull()
-                && !session.port.memory().isUnderPressure()
+                && memory.used() < memory.limit() / 5 * 2
                 && state.queue.headBytes() < pager.budget().residentBytes()
                 && state.queue.headSize() < pager.budget().residentMessages();
     }
@@ -256,6 +270,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 load(message, Objects.requireNonNull(record.options()));
             } else {
                 dueAt = deadline(message);
+                latestDeadline = Math.max(latestDeadline, dueAt);
                 break;
             }
             taken++;

@@ -72,6 +72,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
                                 new RunRecord.Owner(RunRecord.Type.GROUP, group.toString(), 0),
                                 store.ids().next())
                         : PagedQueue.restore(pager, this, stored);
+        publishers.follow(policy.settings().choice().strategy());
         this.runs = new KeyRuns(paged, keyRule(policy));
         updateLimit(0);
     }
@@ -170,15 +171,9 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         owner.accounting().dequeued(group, entry);
     }
 
-    /** Lets the paged messages of this entry's connection stay with its member. */
+    /** Lets paged messages continue where those of this entry's connection stand. */
     void notePublisher(BacklogEntry entry) {
-        if (isSticky()) {
-            publishers.add(entry.message());
-        }
-    }
-
-    private boolean isSticky() {
-        return policy.settings().choice().strategy() == StrategyName.STICKY;
+        publishers.add(entry.message());
     }
 
     @Override
@@ -218,6 +213,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         if (policy != owner.currentBacklog(group).policy() || roster != members) {
             policy = backlog.policy();
             roster = members;
+            publishers.follow(policy.settings().choice().strategy());
             runs.follow(keyRule(policy), policy.strategy().owners(members));
         }
     }
@@ -351,7 +347,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
             }
             PageRun own = nextRun(run, message, full);
             if (own == null) {
-                admit(load(isSticky() ? publishers.message(pager, record) : message), ready);
+                admit(load(publishers.restore(message)), ready);
             } else {
                 paged.append(own, message, null);
                 written.add(own);

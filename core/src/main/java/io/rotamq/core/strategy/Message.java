@@ -117,6 +117,11 @@ public final class Message implements TracedMessage {
                 content.deadline() == NEVER ? NEVER : content.deadline() + offset);
     }
 
+    /** Internal. The same message from another connection of its client. */
+    public Message withPublisher(Publisher other) {
+        return new Message(publish, other, arrival, identity, arrivedAt, deadline);
+    }
+
     /**
      * A message forwarded by another node.
      *

@@ -147,6 +147,35 @@ class BacklogPagingTest {
     }
 
     @Test
+    void roundRobinDealsPagedMessagesInTurn() {
+        GroupSettings running = PagingRig.group(StrategyName.ROUND_ROBIN, Set.of());
+        GroupSettings paused =
+                running.withDelivery(
+                        new GroupSettings.DeliveryOptions(
+                                0, GroupSettings.OnReject.DISCARD, 100, true));
+        rig = new PagingRig(PagingRig.PAGING, paused);
+        // At QoS 0 no member is ever skipped for a full window.
+        DurableBroker.Peer first = rig.subscribe("first", GROUP, 0);
+        DurableBroker.Peer second = rig.subscribe("second", GROUP, 0);
+        rig.subscribe("away", GROUP, 1).drop();
+        rig.publish("t", 1, 1, 200);
+        assertThat(group().paged().messages()).isGreaterThan(150);
+
+        rig.broker.node().regroup((_, _) -> running);
+        rig.broker.settle();
+
+        for (DurableBroker.Peer worker : List.of(first, second)) {
+            List<Integer> numbers =
+                    worker.news().stream()
+                            .map(text -> Integer.valueOf(text.split("/", -1)[0]))
+                            .toList();
+            assertThat(numbers)
+                    .hasSize(100)
+                    .allMatch(number -> number % 2 == numbers.getFirst() % 2);
+        }
+    }
+
+    @Test
     void theShareOfAnOfflineMemberWaitsInTheBacklog() {
         GroupSettings usual = PagingRig.group(StrategyName.FAILOVER, Set.of());
         rig =

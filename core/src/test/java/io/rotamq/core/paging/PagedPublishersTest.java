@@ -2,6 +2,7 @@ package io.rotamq.core.paging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Publisher;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ class PagedPublishersTest {
     @Test
     void forgetsTheLeastRecentClientBeyondItsCapacity() {
         PagedPublishers publishers = new PagedPublishers(2 * 16 * 400);
+        publishers.follow(StrategyName.STICKY);
         Publisher busy = publishers.take("busy", 1);
         Publisher quiet = publishers.take("quiet", 2);
         assertThat(publishers.take("busy", 3)).isSameAs(busy);

@@ -11,12 +11,14 @@ import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.SharingSettings;
+import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.ProtocolVersion;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Near its limits, a queue that pages loses, refuses and delays no more than one in memory. */
 class PagingUnderPressureTest {
@@ -25,16 +27,20 @@ class PagingUnderPressureTest {
 
     private static PagingRig rig(
             CoreSettings.Paging paging, CoreSettings.Sessions sessions, GroupSettings group) {
+        return new PagingRig(withLittleMemory(paging, sessions, group));
+    }
+
+    private static CoreSettings withLittleMemory(
+            CoreSettings.Paging paging, CoreSettings.Sessions sessions, GroupSettings group) {
         CoreSettings.Limits limits =
                 new CoreSettings.Limits(MEMORY, 65_536, 10_000, 100, 100, 100, 1 << 20, 0);
-        return new PagingRig(
-                new CoreSettings(
-                                2,
-                                CoreSettings.defaults(2).protocol(),
-                                limits,
-                                sessions,
-                                SharingSettings.of(group))
-                        .with(paging));
+        return new CoreSettings(
+                        2,
+                        CoreSettings.defaults(2).protocol(),
+                        limits,
+                        sessions,
+                        SharingSettings.of(group))
+                .with(paging);
     }
 
     private static CoreSettings.Sessions sessions(int messages, boolean dropOldest) {
@@ -45,6 +51,12 @@ class PagingUnderPressureTest {
     private static GroupSettings group(GroupSettings.BacklogLimits limits) {
         GroupSettings usual = PagingRig.group(StrategyName.KEY_SHARED, Set.of());
         return new GroupSettings("test", usual.choice(), usual.offlineMembers(), limits, 100);
+    }
+
+    private static void setSpareBytes(PagingRig rig, long bytes) {
+        rig.broker.store().setFreeBytes(0);
+        long reserve = -rig.broker.store().spareBytes();
+        rig.broker.store().setFreeBytes(reserve + bytes);
     }
 
     /** Publishes until a message gets no positive acknowledgement, and returns how many did. */
@@ -66,13 +78,71 @@ class PagingUnderPressureTest {
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         PageBudget budget = rig.broker.node().pageBudget();
         for (int first = 1; first < 30_000; first += 1_000) {
-            rig.broker.store().setFreeBytes(free - budget.used());
+            setSpareBytes(rig, free - budget.used());
             rig.passSeconds(1);
             rig.publish("t", 1, first, first + 999);
         }
 
         assertThat(budget.used()).isBetween(free / 3, free / 2);
         assertThat(rig.drain(slow)).isSorted().endsWith(30_000);
+    }
+
+    @Test
+    void aQueueKeepsFlowingThroughItsPagesWhenFreeSpaceFalls() {
+        PagingRig rig = rig(PagingRig.PAGING, sessions(20, true), GroupSettings.DEFAULTS);
+        DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
+        rig.publish("t", 1, 1, 8_000);
+        setSpareBytes(rig, 1);
+        rig.passSeconds(1);
+
+        rig.publish("t", 1, 8_001, 12_000);
+
+        assertThat(rig.broker.node().memoryUsed()).isLessThan(MEMORY / 2);
+        assertThat(rig.drain(slow))
+                .as("as many bytes as before, in messages with more digits")
+                .hasSizeGreaterThan(7_900)
+                .isSorted()
+                .endsWith(12_000);
+        rig.assertEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4_000})
+    void aSessionWhoseTailFillsTheMemoryStillDrains(int padding) {
+        PagingRig rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
+        rig.subscribe("slow", "t", 1);
+        DurableBroker.Peer publisher = rig.connect("publisher");
+        int count = 800_000 / (200 + padding);
+        for (int number = 1; number <= count; number++) {
+            publisher.publish("t", 1, number, false, "0".repeat(padding) + number);
+            rig.broker.settle();
+        }
+
+        rig.broker.crash(
+                withLittleMemory(PagingRig.SMALL_DISK, sessions(20, true), GroupSettings.DEFAULTS));
+
+        assertThat(rig.broker.node().memoryUsed()).isGreaterThan(2 * MEMORY);
+        assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, count));
+        rig.assertEmpty();
+    }
+
+    @Test
+    void messagesWithOneExpiryIntervalStayOnDiskAfterACrash() {
+        PagingRig rig =
+                new PagingRig(
+                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false),
+                        GroupSettings.DEFAULTS);
+        rig.subscribe("away", "t", 1).drop();
+        for (int number = 1; number <= 60; number++) {
+            if (number == 12) {
+                rig.broker.crash();
+            }
+            rig.connect("telemetry").publishExpiring("t", number, 15);
+            rig.passSeconds(1);
+        }
+
+        assertThat(rig.broker.entries(Kind.DELIVERY)).isZero();
+        assertThat(rig.broker.node().pageBudget().messages()).isGreaterThan(10);
     }
 
     @Test
