@@ -172,8 +172,9 @@ public final class JobTracker {
                 (heardAt - (concurrent ? job.sentAt : Math.max(job.sentAt, job.restartedAt)))
                         * 1_000_000;
         long mean = jobTimeNanos.getPlain();
+        // At least a microsecond, since 0 means that no job has ended.
         jobTimeNanos.setOpaque(
-                mean + (Math.max(0, nanos) - mean) / Math.min(++measured, SMOOTHING));
+                mean + (Math.max(1_000, nanos) - mean) / Math.min(++measured, SMOOTHING));
         job.restartedAt = heardAt;
         end(job, result);
     }

@@ -43,6 +43,19 @@ class JobDeadlineTest {
         assertThat(world.status().jobs().jobTimeMicros()).isBetween(350_000L, 450_000L);
     }
 
+    @Test
+    void aJobAnsweredWithinAMillisecondHasAKnownTime() {
+        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        StreamClient a = world.consumer("a", 32);
+        a.work(_ -> Answer.ACK);
+        assertThat(world.status().jobs().jobTimeMicros()).isZero();
+
+        world.publish(1, "key");
+        world.pass(300);
+
+        assertThat(world.status().jobs().jobTimeMicros()).isBetween(1L, 999L);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
     void unansweredJobsDoNotKeepOthersFromAWorker(SubscriptionType type) {
