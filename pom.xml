@@ -56,6 +56,7 @@
     <jctools.version>4.0.5</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <mustache.version>0.9.14</mustache.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>

@@ -165,6 +165,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Part of the worker library's API, which the compatibility tests load. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.hivemq</groupId>
       <artifactId>hivemq-mqtt-client</artifactId>
       <scope>test</scope>

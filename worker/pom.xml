@@ -16,7 +16,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <micrometer.version>1.18.0</micrometer.version>
     <spring.version>7.1.0</spring.version>
   </properties>
 

@@ -2,6 +2,7 @@ package io.rotamq.replication;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
@@ -15,7 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Treats a stopped node's store and replicas as a backup, and restores that. Internal. */
+/** Treats a stopped node's store and replicas as a backup, and restores that. */
+@Internal
 public final class DirectoryRestore {
 
     private DirectoryRestore() {}

@@ -1,6 +1,7 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.Store;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
@@ -11,7 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The files of a stopped node whose cluster has given way to an older one. Internal. */
+/** The files of a stopped node whose cluster has given way to an older one. */
+@Internal
 public final class SupersededData {
 
     private SupersededData() {}

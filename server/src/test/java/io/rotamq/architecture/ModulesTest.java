@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.rotamq.core.durable.Luggage;
+import io.rotamq.mqtt.Internal;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqtt <- core <- {storage <- replication, cluster} <- server}, and nothing else. */
@@ -92,15 +93,16 @@ class ModulesTest {
                 .that()
                 .resideInAPackage("io.rotamq.storage..")
                 .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.rotamq.storage..",
-                        "io.rotamq.core.port",
-                        "java..",
-                        "org.jspecify..",
-                        "org.rocksdb..",
-                        "software.amazon.awssdk..",
-                        "org.slf4j..")
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage(
+                                        "io.rotamq.storage..",
+                                        "io.rotamq.core.port",
+                                        "java..",
+                                        "org.jspecify..",
+                                        "org.rocksdb..",
+                                        "software.amazon.awssdk..",
+                                        "org.slf4j..")
+                                .or(type(Internal.class)))
                 .check(Production.CLASSES);
     }
 
@@ -274,18 +276,19 @@ class ModulesTest {
                 .that()
                 .resideInAPackage("io.rotamq.replication..")
                 .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.rotamq.replication..",
-                        "io.rotamq.storage..",
-                        "io.rotamq.core.port",
-                        "io.rotamq.core.registry",
-                        "io.rotamq.core.replica",
-                        "java..",
-                        "javax.net.ssl..",
-                        "org.apache.ratis..",
-                        "org.jspecify..",
-                        "org.slf4j..")
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage(
+                                        "io.rotamq.replication..",
+                                        "io.rotamq.storage..",
+                                        "io.rotamq.core.port",
+                                        "io.rotamq.core.registry",
+                                        "io.rotamq.core.replica",
+                                        "java..",
+                                        "javax.net.ssl..",
+                                        "org.apache.ratis..",
+                                        "org.jspecify..",
+                                        "org.slf4j..")
+                                .or(type(Internal.class)))
                 .check(Production.CLASSES);
         noClasses()
                 .that()

@@ -9,6 +9,7 @@ import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.constant.ClassDesc;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -22,18 +23,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The classes and members that one module links to in another, and the worker library's public API.
  * One per line: {@code Class}, {@code Class member:descriptor}, {@code Class extends Supertype}, or
- * {@code Class requires methods} for a type that is implemented elsewhere.
+ * {@code Class requires methods} for a type that is implemented elsewhere. Whatever is marked
+ * {@code @Internal}, or needs a type that is, is left out.
  */
 final class JavaApi {
     private static final String REQUIRES = "requires";
     private static final String EXTENDS = "extends";
     private static final String WORKER_LIBRARY = "Lio/rotamq/worker/";
+    private static final Pattern TYPE_NAME = Pattern.compile("io[./]rotamq[\\w./$]+");
 
     private final Set<String> lines = new TreeSet<>();
     private final Set<Class<?>> usedTypes = new HashSet<>();
@@ -50,7 +54,35 @@ final class JavaApi {
             }
         }
         api.usedTypes.forEach(api::supertypes);
+        api.lines.removeIf(JavaApi::isInternal);
         return api.lines;
+    }
+
+    static boolean isInternal(String line) {
+        List<String> words = List.of(line.split(" "));
+        Class<?> type = load(words.getFirst());
+        if (words.contains(REQUIRES)) {
+            return isInternal(type);
+        }
+        return TYPE_NAME
+                        .matcher(line)
+                        .results()
+                        .map(name -> load(name.group().replace('/', '.')))
+                        .anyMatch(JavaApi::isInternal)
+                || executables(type)
+                        .anyMatch(
+                                each -> isMarked(each) && signature(each).equals(words.getLast()));
+    }
+
+    private static boolean isInternal(Class<?> type) {
+        Class<?> outer = type.getEnclosingClass();
+        return isMarked(type) || (outer == null ? isMarked(type.getPackage()) : isInternal(outer));
+    }
+
+    /** By name, since the broker and the worker library each have such an annotation. */
+    private static boolean isMarked(AnnotatedElement element) {
+        return Stream.of(element.getAnnotations())
+                .anyMatch(each -> each.annotationType().getSimpleName().equals("Internal"));
     }
 
     /** Whether code that needs this line still links and runs against the class path. */
@@ -178,14 +210,15 @@ final class JavaApi {
 
     private static Stream<String> members(Class<?> type) {
         return Stream.concat(
-                Stream.<Executable[]>of(
-                                type.getConstructors(),
-                                type.getMethods(),
-                                Object.class.getMethods())
-                        .flatMap(Stream::of)
-                        .map(JavaApi::signature),
+                executables(type).map(JavaApi::signature),
                 Stream.of(type.getFields())
                         .map(field -> field.getName() + ":" + field.getType().descriptorString()));
+    }
+
+    private static Stream<Executable> executables(Class<?> type) {
+        return Stream.<Executable[]>of(
+                        type.getConstructors(), type.getMethods(), Object.class.getMethods())
+                .flatMap(Stream::of);
     }
 
     private static String signature(Executable member) {

@@ -28,6 +28,9 @@ final class Recorder {
         Files.write(output.resolve("flags.txt"), CommandSurface.flags());
         Files.write(output.resolve("running.txt"), RunningSurface.probe(empty(scratch)));
         Files.write(output.resolve("api.txt"), ApiSurface.probe(empty(scratch)));
+        Files.write(output.resolve("groups-api.txt"), GroupsSurface.probe(empty(scratch)));
+        Files.write(output.resolve("runner.txt"), RunnerSurface.probe(empty(scratch)));
+        record(SampleQueues::write, scratch, output.resolve("queues.zip"));
         record(SampleState::write, scratch, output.resolve("files.zip"));
         record(SampleStreams::write, scratch, output.resolve("streams.zip"));
         record(SampleTokens::write, scratch, output.resolve("tokens.zip"));

@@ -13,7 +13,9 @@ import java.util.Set;
 enum Release {
     /** It has no streams, replication, tokens or worker library. */
     FIRST("0070dc1"),
-    SECOND("95ac57b");
+    /** It has no queue pages, bans, presence events, rules from a login or runner. */
+    SECOND("95ac57b"),
+    THIRD("fac5a5a9");
 
     /** Usage errors that have become commands, with what must hold instead. */
     private static final Map<String, String> NOW_ACCEPTED =

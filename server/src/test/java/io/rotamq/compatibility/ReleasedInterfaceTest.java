@@ -51,6 +51,36 @@ class ReleasedInterfaceTest {
         }
     }
 
+    @Test
+    void theRoutesOfGroupsDeadLettersAndBansRemain(@TempDir Path directory) throws Exception {
+        Set<String> current = GroupsSurface.probe(directory);
+        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST, Release.SECOND))) {
+            release.assertNothingLost("groups-api.txt", current);
+        }
+    }
+
+    @Test
+    void theRunnerKeepsItsVariablesHeadersMetricsAndExitStatuses(@TempDir Path directory)
+            throws Exception {
+        Set<String> current = RunnerSurface.probe(directory);
+        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST, Release.SECOND))) {
+            release.assertNothingLost("runner.txt", current);
+        }
+    }
+
+    @Test
+    void internalPackagesTypesAndMethodsAreNotRecorded() {
+        assertThat(
+                        List.of(
+                                "io.rotamq.core.client.LoginGrant",
+                                "io.rotamq.core.paging.PageBudget",
+                                "io.rotamq.core.Node uses:(Lio/rotamq/core/paging/PageBudget;)V",
+                                "io.rotamq.tools.client.Connection flush:()V"))
+                .allMatch(JavaApi::isInternal);
+        assertThat(List.of("io.rotamq.core.Node", "io.rotamq.core.port.Clock millis:()J"))
+                .noneMatch(JavaApi::isInternal);
+    }
+
     @ParameterizedTest
     @EnumSource
     void modulesStillOfferWhatOtherModulesUsed(Release release) throws Exception {

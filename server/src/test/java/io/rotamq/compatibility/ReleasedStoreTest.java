@@ -82,6 +82,34 @@ class ReleasedStoreTest {
                 .doesNotContain("revoked");
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            mode = EXCLUDE,
+            names = {"FIRST", "SECOND"})
+    void pagesDeadLettersBansPresenceNumbersAndLoginRulesOpenWhole(Release release)
+            throws Exception {
+        release.unpack("queues.zip", directory);
+
+        start(SampleQueues.options("--data=data"));
+
+        SampleQueues sample = new SampleQueues(broker);
+        sample.assertWhole();
+        sample.assertBans();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EXCLUDE,
+            names = {"FIRST", "SECOND"})
+    void aBackupWithPagesRestoresWhole(Release release) throws Exception {
+        release.unpack("queues.zip", directory);
+        restore();
+
+        start(SampleQueues.options("--data=restored"));
+
+        new SampleQueues(broker).assertWhole();
+    }
+
     private Cli whoAmI(String name) throws IOException {
         String token = Files.readString(directory.resolve(name + ".token")).strip();
         return Cli.run(

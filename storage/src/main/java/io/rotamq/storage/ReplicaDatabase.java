@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.CommitWatermark;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -174,7 +175,8 @@ public final class ReplicaDatabase implements AutoCloseable {
         database.reclaimer().diskNearlyFull();
     }
 
-    /** Internal. The size of the SST files that only a {@link #checkpoint} still keeps on disk. */
+    /** The size of the SST files that only a {@link #checkpoint} still keeps on disk. */
+    @Internal
     public long obsoleteBytes(List<Path> checkpoint) {
         return checkpoint.stream()
                 .filter(file -> file.toString().endsWith(".sst"))

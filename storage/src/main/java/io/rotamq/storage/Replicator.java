@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,15 @@ public interface Replicator {
     /** The store is closing: commits must not wait long for a quorum any more. */
     void closing();
 
-    /** Internal. RocksDB failed a read, so the replica's files should be checked. */
+    /** RocksDB failed a read, so the replica's files should be checked. */
+    @Internal
     default void readFailed() {}
 
     /**
-     * Internal. The other nodes whose full disks make {@link #freeBytes} 0; empty if there are
-     * none, or if the local disk is nearly full too.
+     * The other nodes whose full disks make {@link #freeBytes} 0; empty if there are none, or if
+     * the local disk is nearly full too.
      */
+    @Internal
     default String nodesNearlyFull() {
         return "";
     }

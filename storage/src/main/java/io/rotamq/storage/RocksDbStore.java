@@ -3,6 +3,7 @@ package io.rotamq.storage;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -155,7 +156,8 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return health.spareBytes();
     }
 
-    /** Internal. See {@link Replicator#nodesNearlyFull}; empty for an unreplicated store. */
+    /** See {@link Replicator#nodesNearlyFull}; empty for an unreplicated store. */
+    @Internal
     public String nodesNearlyFull() {
         return replicator == null ? "" : replicator.nodesNearlyFull();
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed settings that an {@link EtcdClient} works with. Internal. */
+/** The parsed settings that an {@link EtcdClient} works with. */
 public record EtcdOptions(
         List<Endpoint> endpoints,
         @Nullable Login login,

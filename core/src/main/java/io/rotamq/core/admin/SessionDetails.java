@@ -9,6 +9,7 @@ import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 public record SessionDetails(
         SessionStatus status, List<Options> subscriptions, @Nullable Activity activity) {
     /**
-     * What the client has done here. Internal.
+     * What the client has done here.
      *
      * @param traffic of its current connection, or else its last
      */
+    @Internal
     public record Activity(
             @Nullable String listener,
             @Nullable String certificate,

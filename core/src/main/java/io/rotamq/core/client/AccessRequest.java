@@ -3,7 +3,7 @@ package io.rotamq.core.client;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 
-/** What a client asks to do, as an authorization service is told it. Internal. */
+/** What a client asks to do, as an authorization service is told it. */
 public sealed interface AccessRequest {
     /** The topic, or the filter without its share prefix. */
     String text();

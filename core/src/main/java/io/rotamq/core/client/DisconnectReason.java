@@ -4,7 +4,7 @@ import io.rotamq.mqtt.ReasonCode;
 import java.util.Locale;
 
 /**
- * Why a connection ended. Internal.
+ * Why a connection ended.
  *
  * @param name in snake case; EMQX's term where it has one
  * @param detail for humans

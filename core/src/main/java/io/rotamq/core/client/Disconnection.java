@@ -1,7 +1,7 @@
 package io.rotamq.core.client;
 
 /**
- * A connection that has ended. Internal.
+ * A connection that has ended.
  *
  * @param at in milliseconds since the epoch
  */

@@ -3,7 +3,7 @@ package io.rotamq.core.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a successful login established. Internal.
+ * What a successful login established.
  *
  * @param username replaces the name in CONNECT, unless null
  * @param rules access rules that came with the login, in a form that only the authorizer reads.

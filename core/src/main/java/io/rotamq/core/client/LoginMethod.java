@@ -2,7 +2,7 @@ package io.rotamq.core.client;
 
 import java.util.Locale;
 
-/** How a client proved its user name. Internal. */
+/** How a client proved its user name. */
 public enum LoginMethod {
     /** It has none. */
     ANONYMOUS,

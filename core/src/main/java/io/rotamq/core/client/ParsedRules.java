@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the authorizer's parsed form of one client's login rules. All instances are equal, since
- * the content follows from the rules. Thread-safe. Internal.
+ * the content follows from the rules. Thread-safe.
  */
 public final class ParsedRules {
     private volatile @Nullable Object value;

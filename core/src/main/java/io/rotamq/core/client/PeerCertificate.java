@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names in a verified client certificate. Internal.
+ * The names in a verified client certificate.
  *
  * @param subject as OpenSSL prints it with {@code -nameopt RFC2253}
  * @param dnsName the first subject alternative name of that type, as is {@code uri}

@@ -3,7 +3,7 @@ package io.rotamq.core.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's limits per second, and their effect. Internal.
+ * A connection's limits per second, and their effect.
  *
  * @param delayedMs for how long in all it was not read
  * @param slowed whether that happened in the last ten seconds

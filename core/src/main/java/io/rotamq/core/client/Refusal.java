@@ -3,7 +3,7 @@ package io.rotamq.core.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refused CONNECT, SUBSCRIBE or PUBLISH. Internal.
+ * A refused CONNECT, SUBSCRIBE or PUBLISH.
  *
  * @param time of the latest repeat, in milliseconds since the epoch
  * @param clientId empty if the client gave none

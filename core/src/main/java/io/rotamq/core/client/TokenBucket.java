@@ -2,7 +2,7 @@ package io.rotamq.core.client;
 
 /**
  * Holds one period's amount of a rate, and may go into debt: what has been read is never refused,
- * and the reader then waits until the debt is paid. Not thread-safe. Internal.
+ * and the reader then waits until the debt is paid. Not thread-safe.
  */
 public final class TokenBucket {
     /** Timers are coarse; a smaller bucket would overflow during a wait, and lower the rate. */

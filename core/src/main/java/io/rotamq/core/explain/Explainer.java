@@ -19,6 +19,7 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.trace.MatchedSubscription;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -70,7 +71,8 @@ public final class Explainer {
         return List.of(routes.match(topic).groups());
     }
 
-    /** Internal. The clients of this shard that a plain subscription gives the message to. */
+    /** The clients of this shard that a plain subscription gives the message to. */
+    @Internal
     public List<String> subscribers(Message message) {
         return plain.subscribers(message.topic()).stream()
                 .filter(

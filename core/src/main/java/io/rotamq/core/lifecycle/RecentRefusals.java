@@ -3,6 +3,7 @@ package io.rotamq.core.lifecycle;
 import io.rotamq.core.client.Refusal;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * The latest refusals of the clients that were refused last. They are kept apart from sessions, so
- * they outlast a clean one and cost the others nothing. Owned by one shard. Internal.
+ * they outlast a clean one and cost the others nothing. Owned by one shard.
  */
+@Internal
 public final class RecentRefusals {
     private static final int MAX_CLIENTS = 256;
     private static final int MAX_PER_CLIENT = 10;

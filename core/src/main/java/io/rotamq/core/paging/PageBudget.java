@@ -2,12 +2,14 @@ package io.rotamq.core.paging;
 
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The limit on the bytes that a node's queues have on disk, and the rule for when a queue is too
- * long for memory. Shared by all shards. Internal.
+ * long for memory. Shared by all shards.
  */
+@Internal
 public final class PageBudget {
     /** A queue may hold one part in this many of the memory budget before it pages. */
     private static final int MEMORY_SHARE = 16;

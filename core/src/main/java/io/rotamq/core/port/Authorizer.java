@@ -2,6 +2,7 @@ package io.rotamq.core.port;
 
 import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.RateLimit;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -86,11 +87,12 @@ public interface Authorizer {
     }
 
     /**
-     * A service's decision. Internal.
+     * A service's decision.
      *
      * @param validMillis how long it may be reused
      * @param failed the service gave none, and this denial stands in for it
      */
+    @Internal
     record Answer(Decision decision, long validMillis, boolean failed) {}
 
     /**

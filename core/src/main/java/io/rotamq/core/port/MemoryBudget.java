@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +121,8 @@ public final class MemoryBudget {
         return quota(limit, held, total, online);
     }
 
-    /** Internal. The same rule for any limit. */
+    /** The same rule for any limit. */
+    @Internal
     public static long quota(long limit, long held, long total, boolean online) {
         long others = Math.max(0, total - held);
         long available = Math.max(0, (online ? limit : limit - limit / 8) - others);

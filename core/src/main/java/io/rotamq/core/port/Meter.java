@@ -6,6 +6,7 @@ import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.TracedMessage;
 import io.rotamq.core.trace.Tracer;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -40,7 +41,8 @@ public final class Meter {
     private final LatencyRecorder latencies = new LatencyRecorder();
     private @Nullable ClientObserver clients;
 
-    /** Told of what concerns single clients, on the shard. Internal. */
+    /** Told of what concerns single clients, on the shard. */
+    @Internal
     public interface ClientObserver {
         void dropped(String clientId, DropReason reason);
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +167,10 @@ public interface Store {
     long queueLimit();
 
     /**
-     * Internal. The disk space that was free beyond the reserve at the latest check; negative while
-     * the store is nearly full.
+     * The disk space that was free beyond the reserve at the latest check; negative while the store
+     * is nearly full.
      */
+    @Internal
     default long spareBytes() {
         return Long.MAX_VALUE;
     }

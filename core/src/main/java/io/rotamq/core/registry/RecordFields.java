@@ -1,5 +1,6 @@
 package io.rotamq.core.registry;
 
+import io.rotamq.mqtt.Internal;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of a {@link Registry} value, as space-separated {@code name=value} pairs. Operators
  * can read the format, and older releases skip unknown names. Not modified once it is built.
- * Internal.
  */
+@Internal
 public final class RecordFields {
     private final Map<String, String> values = new LinkedHashMap<>();
 

@@ -13,6 +13,7 @@ import io.rotamq.core.retained.RetainedVersions.Stamp;
 import io.rotamq.core.retained.RetainedVersions.State;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
@@ -282,7 +283,8 @@ public final class RetainedStore {
         return messages.size();
     }
 
-    /** Internal. The number of messages outside {@code $SYS}. */
+    /** The number of messages outside {@code $SYS}. */
+    @Internal
     public int sizeWithoutSys() {
         return Math.max(0, messages.size() - statistics.get());
     }

@@ -1,6 +1,7 @@
 package io.rotamq.core.retry;
 
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 
@@ -19,7 +20,8 @@ public final class FailureCounts {
      */
     private record Key(int subscription, long message, int publisher) {}
 
-    /** A message's failed attempts in one group, in terms that every node shares. Internal. */
+    /** A message's failed attempts in one group, in terms that every node shares. */
+    @Internal
     public record Attempts(int subscription, long identity, int publisher, int failures) {}
 
     private static final class Counts {

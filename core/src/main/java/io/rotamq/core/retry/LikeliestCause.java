@@ -1,12 +1,14 @@
 package io.rotamq.core.retry;
 
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the one delivery that a lost connection is charged to. As a rule it is the oldest, which
  * a sequential worker was processing. A concurrent worker may die of a later one, so an oldest
- * delivery with a clean record is spared if another has repeatedly gone unacknowledged. Internal.
+ * delivery with a clean record is spared if another has repeatedly gone unacknowledged.
  */
+@Internal
 public final class LikeliestCause<T> {
 
     /** A message that went unacknowledged this many times becomes a suspect. */

@@ -7,6 +7,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -229,7 +230,8 @@ public final class PlainSubscriptionIndex {
         return before.size() == 1 ? null : before.without(at);
     }
 
-    /** Internal. The sessions that may receive the topic by a plain subscription. */
+    /** The sessions that may receive the topic by a plain subscription. */
+    @Internal
     public List<Session> subscribers(TopicName topic) {
         return Arrays.stream(resolve(topic))
                 .map(PlainSubscriber::session)

@@ -4,6 +4,7 @@ import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.trace.TracedMessage;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -117,7 +118,8 @@ public final class Message implements TracedMessage {
                 content.deadline() == NEVER ? NEVER : content.deadline() + offset);
     }
 
-    /** Internal. The same message from another connection of its client. */
+    /** The same message from another connection of its client. */
+    @Internal
     public Message withPublisher(Publisher other) {
         return new Message(publish, other, arrival, identity, arrivedAt, deadline);
     }

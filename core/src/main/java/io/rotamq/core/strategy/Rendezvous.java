@@ -1,6 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.strategy.DispatchAttempt.Answer;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,9 @@ public final class Rendezvous {
 
     /**
      * Which member owns each message, at one moment. Unlike a roster's, its answers stay the same
-     * when a member subscribes again. Immutable. Internal.
+     * when a member subscribes again. Immutable.
      */
+    @Internal
     public static final class Owners {
         private record Eligible(Candidate member, KeyFilter keys) {}
 

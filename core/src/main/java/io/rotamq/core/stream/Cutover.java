@@ -7,6 +7,7 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal. This node's part in moving plain groups onto a stream, so that each message reaches
- * them once: either live or from the stream.
+ * This node's part in moving plain groups onto a stream, so that each message reaches them once:
+ * either live or from the stream.
  *
  * <p>From its beginning, publishes bypass the groups. A subscription that starts at {@code latest}
  * needs a <em>cut</em> in each partition, before which all records were delivered live and after
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Begun on any thread; then owned by the stream's shard.
  */
+@Internal
 public final class Cutover {
     /** The longest wait for the earlier records. */
     public static final long FLUSH_MILLIS = 5_000;

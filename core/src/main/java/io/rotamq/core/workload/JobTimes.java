@@ -1,10 +1,13 @@
 package io.rotamq.core.workload;
 
+import io.rotamq.mqtt.Internal;
+
 /**
  * How long one member's jobs take. A job runs from its delivery, or from the end of the job before
  * it if the member completes them in order, so time spent prefetched does not count. The session's
- * shard adds up plain numbers and publishes them once a second; any thread reads. Internal.
+ * shard adds up plain numbers and publishes them once a second; any thread reads.
  */
+@Internal
 public final class JobTimes {
     /** The mean follows about this many jobs, or those of the last second if they are more. */
     private static final int RECENT_JOBS = 16;

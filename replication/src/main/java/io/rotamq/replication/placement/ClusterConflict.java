@@ -1,6 +1,9 @@
 package io.rotamq.replication.placement;
 
-/** How a node's data relates to the other cluster that it finds in etcd. Internal. */
+import io.rotamq.mqtt.Internal;
+
+/** How a node's data relates to the other cluster that it finds in etcd. */
+@Internal
 public sealed interface ClusterConflict {
 
     /** Nodes without data created it in the absence of this node, so it must give way. */

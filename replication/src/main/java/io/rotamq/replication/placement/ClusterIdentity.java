@@ -1,15 +1,17 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
+import io.rotamq.mqtt.Internal;
 import java.util.UUID;
 
 /**
- * What tells one cluster's records from another's. It never changes. Internal.
+ * What tells one cluster's records from another's. It never changes.
  *
  * @param created in milliseconds since the epoch; 0 if an earlier release created the cluster
  * @param founder the node that created it
  * @param restoredFrom the id of the cluster whose backup it started from; empty if it started empty
  */
+@Internal
 public record ClusterIdentity(String id, long created, String founder, String restoredFrom) {
 
     /** The key of the record. */

@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import io.rotamq.mqtt.Internal;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -11,10 +12,10 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Internal. Ratis' gRPC transport, whose senders are woken only when they have something to send.
- * Ratis also wakes them at each reply and each change of a commit index. It loads this class by
- * name.
+ * Ratis' gRPC transport, whose senders are woken only when they have something to send. Ratis also
+ * wakes them at each reply and each change of a commit index. It loads this class by name.
  */
+@Internal
 public final class GrpcRpcType implements RpcType {
     @Override
     public String name() {

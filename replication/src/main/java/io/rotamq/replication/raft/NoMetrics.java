@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import io.rotamq.mqtt.Internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,10 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Internal. Discards Ratis' own metrics, which nothing reads and which update several histograms
- * per entry. Ratis loads it as a service.
+ * Discards Ratis' own metrics, which nothing reads and which update several histograms per entry.
+ * Ratis loads it as a service.
  */
+@Internal
 public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
 

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Internal. Reads this node's part of the backlog of every group, plain or durable. Any thread. */
+/** Reads this node's part of the backlog of every group, plain or durable. Any thread. */
+@Internal
 public final class GroupLoad {
     /** Shorter than a peer's wait, so that a node with a busy shard still reports its health. */
     private static final long TIMEOUT_MILLIS = 1_000;

@@ -3,6 +3,7 @@ package io.rotamq.server.history;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
@@ -28,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal. Samples this node on a thread of its own, and adds up the samples of all nodes. They
- * are matched by age, so the nodes' clocks need not agree.
+ * Samples this node on a thread of its own, and adds up the samples of all nodes. They are matched
+ * by age, so the nodes' clocks need not agree.
  */
+@Internal
 public final class HistoryRoutes implements ApiModule {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRoutes.class);
 

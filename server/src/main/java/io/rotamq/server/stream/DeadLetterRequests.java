@@ -1,6 +1,7 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
@@ -11,7 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Internal. Answers the HTTP requests about a group's dead letters, under whichever route. */
+/** Answers the HTTP requests about a group's dead letters, under whichever route. */
+@Internal
 public final class DeadLetterRequests {
     private static final int DEFAULT_PAGE = 100;
     private static final int LARGEST_BODY = 256 << 10;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Returns unused heap to the operating system when the {@link TrimSchedule} says so. G1 shrinks the
  * heap only in a marking cycle, which a lightly loaded broker never reaches. Its own periodic cycle
  * would mark the whole heap of an idle broker again and again, and a permanently low free ratio
- * would slow a saturated one. Runs on its own thread. Internal.
+ * would slow a saturated one. Runs on its own thread.
  */
 public final class HeapTrimmer implements AutoCloseable {
 

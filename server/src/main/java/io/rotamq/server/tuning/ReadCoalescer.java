@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * <p>The loop waits only while several clients that had been silent send within each interval, and
  * not while any client's rate depends on the round-trip time. Times are in nanoseconds. Owned by
- * one loop. Internal.
+ * one loop.
  */
 public final class ReadCoalescer {
     /** With fewer reads in an interval, waiting saves too few wake-ups. */

@@ -1,5 +1,6 @@
 package io.rotamq.storage.cold;
 
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 
 /** A bucket or a directory of objects. Calls block and may come from several threads. */
@@ -17,7 +18,8 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object if it exists. */
     void delete(String key) throws IOException;
 
-    /** Internal. Names the directory or bucket, for messages and to notice changed settings. */
+    /** Names the directory or bucket, for messages and to notice changed settings. */
+    @Internal
     default String location() {
         return "the object store";
     }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.ssl.SslContext;
+import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
@@ -55,7 +56,8 @@ public final class Connection {
         return open(loop, endpoint, MAX_PACKET_BYTES, listener);
     }
 
-    /** Internal. The same with another limit on the size of received packets. */
+    /** The same with another limit on the size of received packets. */
+    @Internal
     public static Connection open(
             EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
             throws IOException {
@@ -101,17 +103,20 @@ public final class Connection {
         channel.writeAndFlush(packet);
     }
 
-    /** Internal. Queues a packet until the next {@link #flush} or {@link #send}. */
+    /** Queues a packet until the next {@link #flush} or {@link #send}. */
+    @Internal
     public void write(MqttMessage packet) {
         channel.write(packet);
     }
 
-    /** Internal. Sends the queued packets. */
+    /** Sends the queued packets. */
+    @Internal
     public void flush() {
         channel.flush();
     }
 
-    /** Internal. Stops or resumes reading, so that TCP slows the broker down. */
+    /** Stops or resumes reading, so that TCP slows the broker down. */
+    @Internal
     public void setReading(boolean reading) {
         channel.config().setAutoRead(reading);
     }

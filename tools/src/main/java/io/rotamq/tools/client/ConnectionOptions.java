@@ -2,6 +2,7 @@ package io.rotamq.tools.client;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Internal. The command-line options for TLS and the login at a broker; a picocli mixin. */
+/** The command-line options for TLS and the login at a broker; a picocli mixin. */
+@Internal
 public final class ConnectionOptions {
     private static final Pattern SCHEME = Pattern.compile("(?i)^(?:mqtt|tcp|(mqtts|ssl|tls))://");
     private static final int MAX_PASSWORD_BYTES = 65_535;

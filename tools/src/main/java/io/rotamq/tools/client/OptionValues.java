@@ -1,15 +1,14 @@
 package io.rotamq.tools.client;
 
+import io.rotamq.worker.annotation.Internal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Internal. Parses and bounds option values. Failures are IllegalArgumentExceptions that name the
- * option.
- */
+/** Parses and bounds option values. Failures are IllegalArgumentExceptions that name the option. */
+@Internal
 public final class OptionValues {
     public static final Duration MAX_TIME = Duration.ofDays(1);
     private static final int MAX_COUNT = 1_000_000;

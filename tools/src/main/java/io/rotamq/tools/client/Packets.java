@@ -21,6 +21,7 @@ import io.netty.handler.codec.mqtt.MqttReasonCodes;
 import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import io.rotamq.worker.annotation.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class Packets {
                 KEEP_ALIVE_SECONDS);
     }
 
-    /** Internal. The same with another Keep Alive. */
+    /** The same with another Keep Alive. */
+    @Internal
     public static MqttMessage connect(
             Endpoint endpoint,
             String clientId,
@@ -186,14 +188,16 @@ public final class Packets {
                 : absent;
     }
 
-    /** Internal. The value of a text property, or null. */
+    /** The value of a text property, or null. */
+    @Internal
     public static @Nullable String text(MqttMessage packet, int id) {
         return properties(packet).getProperty(id) instanceof StringProperty found
                 ? found.value()
                 : null;
     }
 
-    /** Internal. The last value of each user property, in the order of those last occurrences. */
+    /** The last value of each user property, in the order of those last occurrences. */
+    @Internal
     public static SequencedMap<String, String> userProperties(MqttMessage packet) {
         SequencedMap<String, String> values = new LinkedHashMap<>();
         for (MqttProperties.MqttProperty<?> property :

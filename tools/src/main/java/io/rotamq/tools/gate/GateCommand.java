@@ -1,8 +1,10 @@
 package io.rotamq.tools.gate;
 
+import io.rotamq.worker.annotation.Internal;
 import picocli.CommandLine.Command;
 
-/** Internal: {@code rotamq gate}, which only groups its subcommands. */
+/** {@code rotamq gate}, which only groups its subcommands. */
+@Internal
 @Command(
         name = "gate",
         description = "List and resume the devices that a Java worker's gate has stopped.",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Internal. {@code rotamq work}. */
+/** {@code rotamq work}. */
 @Command(
         name = "work",
         sortOptions = false,

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster.forward;
 
 /**
- * The cluster settings that forwarding uses. Times are in milliseconds. Internal.
+ * The cluster settings that forwarding uses. Times are in milliseconds.
  *
  * @param answerTimeout after this time an unanswered message is in doubt
  * @param peerWait how long messages for an unreachable peer are queued

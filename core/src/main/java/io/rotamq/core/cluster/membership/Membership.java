@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's view of the cluster's nodes: which are registered, reachable or shutting down, and
- * how current that view is. Any thread may read it. Internal.
+ * how current that view is. Any thread may read it.
  */
 public final class Membership {
     private final String self;

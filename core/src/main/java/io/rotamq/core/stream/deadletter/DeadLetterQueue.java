@@ -9,6 +9,7 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,10 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Internal. The dead letters in one partition. New records are indexed when a request comes, so
- * appending costs nothing. A decision is saved after its effect: a crash can repeat a redrive, but
- * loses no letter. Owned by the stream's shard, which runs one request at a time.
+ * The dead letters in one partition. New records are indexed when a request comes, so appending
+ * costs nothing. A decision is saved after its effect: a crash can repeat a redrive, but loses no
+ * letter. Owned by the stream's shard, which runs one request at a time.
  */
+@Internal
 public final class DeadLetterQueue {
     private static final int PAGE = 512;
 

@@ -3,18 +3,20 @@ package io.rotamq.core.stream.deadletter;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Internal. The result of a {@link DeadLetterRequest}.
+ * The result of a {@link DeadLetterRequest}.
  *
  * @param counts by group, the partition's letters that still await a decision
  * @param unscanned records that the counts do not cover yet; each request scans more of them
  * @param listed for a list
  * @param decided the offsets that were redriven or discarded
  */
+@Internal
 public record DeadLetterReply(
         Map<String, Long> counts, long unscanned, List<StreamRecord> listed, List<Long> decided) {
     public long count(String group) {

@@ -2,15 +2,17 @@ package io.rotamq.core.stream.deadletter;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
- * Internal. An operation on one group's dead letters in one partition.
+ * An operation on one group's dead letters in one partition.
  *
  * @param group as {@code $share/name/filter}
  * @param offsets the letters that are meant; if empty, those at or after {@code from}
  * @param limit of letters to handle; the reply may cover fewer
  */
+@Internal
 public record DeadLetterRequest(
         Action action, String group, List<Long> offsets, long from, int limit) {
     /** Asks for the counts alone. */

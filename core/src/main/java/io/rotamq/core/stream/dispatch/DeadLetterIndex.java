@@ -3,6 +3,7 @@ package io.rotamq.core.stream.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Internal. By group, the offsets of a partition's dead letters that await a decision. It is stored
- * as a cursor whose position is the first offset that has not been scanned.
+ * By group, the offsets of a partition's dead letters that await a decision. It is stored as a
+ * cursor whose position is the first offset that has not been scanned.
  */
+@Internal
 public final class DeadLetterIndex {
     public static final String CURSOR = "dead-letters";
 

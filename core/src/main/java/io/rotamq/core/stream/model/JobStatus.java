@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,12 +9,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a durable subscription at one moment. Internal.
+ * The jobs of a durable subscription at one moment.
  *
  * @param jobTimeMicros the recent mean time that a job takes its consumer; 0 if unknown
  * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
  * @param running the oldest jobs, at most {@link #LISTED}
  */
+@Internal
 public record JobStatus(
         long jobTimeMicros, long runnable, List<RunningJob> running, List<ConsumerJobs> consumers) {
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,7 +56,8 @@ public sealed interface Position {
         }
     }
 
-    /** Internal. Replaces an age by the time that it means now. */
+    /** Replaces an age by the time that it means now. */
+    @Internal
     static Position absolute(Position position, long now) {
         return position instanceof Ago(long millis)
                 ? new Time(Math.max(0, now - millis))
@@ -63,9 +65,10 @@ public sealed interface Position {
     }
 
     /**
-     * Internal. Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a
-     * time: it would deliver everything that is published until then.
+     * Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a time: it
+     * would deliver everything that is published until then.
      */
+    @Internal
     static Position forCursor(Position position, long now) throws StreamException {
         if (position instanceof Time(long millis) && millis > now + CLOCK_TOLERANCE_MILLIS) {
             throw StreamException.invalid(

@@ -1,13 +1,16 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
+
 /**
- * Internal. Consecutive records of a partition, summarised for retention.
+ * Consecutive records of a partition, summarised for retention.
  *
  * @param offset of the first record
  * @param position the {@linkplain StreamRecord#position byte position} of the first record
  * @param bytes 0 if unknown
  * @param acknowledged whether every subscription has acknowledged them all
  */
+@Internal
 public record RecordRange(
         int partition,
         long offset,

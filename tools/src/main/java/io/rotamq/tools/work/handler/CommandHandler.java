@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Internal. Starts a process for each job, without a shell. It inherits the runner's output. */
+/** Starts a process for each job, without a shell. It inherits the runner's output. */
 public final class CommandHandler implements JobHandler {
     /** How long a command may take to end after SIGTERM. */
     public static final Duration KILL_DELAY = Duration.ofSeconds(5);

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Internal. A job that a handler has started.
+ * A job that a handler has started.
  *
  * @param outcome completes on any thread, also after a stop
  * @param stop gives the job up; to be called on the event loop

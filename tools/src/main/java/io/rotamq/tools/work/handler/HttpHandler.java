@@ -31,9 +31,9 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal. POSTs each job to a URL, and maps the status of the answer to an outcome. Requests
- * share the event loop with the connection to the broker, because a change of thread costs more
- * than a request. Only connecting and reading the header file, which block, happen elsewhere.
+ * POSTs each job to a URL, and maps the status of the answer to an outcome. Requests share the
+ * event loop with the connection to the broker, because a change of thread costs more than a
+ * request. Only connecting and reading the header file, which block, happen elsewhere.
  */
 public final class HttpHandler implements JobHandler {
     private static final Duration STALE_CONNECTION_TIME = Duration.ofSeconds(1);

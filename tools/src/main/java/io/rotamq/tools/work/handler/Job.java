@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Internal. One message to process.
+ * One message to process.
  *
  * @param metadata values by names from {@link #METADATA}
  */

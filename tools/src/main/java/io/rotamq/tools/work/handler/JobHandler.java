@@ -2,7 +2,7 @@ package io.rotamq.tools.work.handler;
 
 import io.netty.channel.EventLoop;
 
-/** Internal. Processes jobs, several at once. */
+/** Processes jobs, several at once. */
 public interface JobHandler {
     /** Starts a job without blocking. It is called on the event loop, always the same one. */
     Execution start(Job job, EventLoop loop);

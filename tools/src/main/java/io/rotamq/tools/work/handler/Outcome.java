@@ -3,7 +3,7 @@ package io.rotamq.tools.work.handler;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Internal. How one run of a job ended. */
+/** How one run of a job ended. */
 public sealed interface Outcome {
     /** The job succeeded. */
     record Done() implements Outcome {}

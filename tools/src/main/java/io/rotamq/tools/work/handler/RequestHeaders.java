@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Internal. The headers that the user adds to each request, from options and a file. */
+/** The headers that the user adds to each request, from options and a file. */
 public final class RequestHeaders {
     private static final int MAX_FILE_BYTES = 64 * 1024;
 
