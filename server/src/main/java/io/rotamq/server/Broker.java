@@ -2,20 +2,16 @@ package io.rotamq.server;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
-import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.port.StoreException;
 import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
 import io.rotamq.server.net.ConnectPrecheck;
@@ -28,7 +24,6 @@ import io.rotamq.server.security.Security;
 import io.rotamq.server.security.ban.BanRoutes;
 import io.rotamq.server.security.ban.Bans;
 import io.rotamq.server.sharing.NodeSharing;
-import io.rotamq.server.sharing.StoredRules;
 import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamLifecycle;
 import io.rotamq.server.stream.StreamService;
@@ -39,11 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,17 +48,8 @@ public final class Broker implements RunningBroker {
     /** The timeout of each step of a graceful stop. */
     private static final Duration STEP = Duration.ofSeconds(5);
 
-    /** After this a node listens although it refuses clients, so that an operator can reach it. */
-    private static final Duration ADOPTION_WAIT = Duration.ofSeconds(15);
-
-    private static final String GIVE_UP =
-            ". Start the missing nodes or restore their backups. To give one up, run: rotamq"
-                    + " cluster remove NODE --force --no-wait, or after a restore: rotamq cluster"
-                    + " remove NODE --old-disk";
-
-    private static final Duration POLL = Duration.ofMillis(20);
-
     private final Node node;
+    private final Shards shards;
     private final EventLoops loops;
     private final StreamLifecycle streamLifecycle;
     private final @Nullable DataStore data;
@@ -83,18 +64,14 @@ public final class Broker implements RunningBroker {
     private @Nullable AdminWiring adminWiring;
     private List<Endpoint> listening = List.of();
 
-    private Broker(
-            Node node,
-            EventLoops loops,
-            @Nullable DataStore data,
-            @Nullable ClusterMembership membership,
-            RateLimitedEventLog events) {
+    private Broker(Node node, EventLoops loops, StorageWiring storage, RateLimitedEventLog events) {
         this.events = events;
-        this.membership = membership;
+        this.membership = storage.membership();
         this.node = node;
         this.streamLifecycle = new StreamLifecycle(node.streams(), node.cluster());
         this.loops = loops;
-        this.data = data;
+        this.data = storage.data();
+        this.shards = new Shards(node, STEP);
     }
 
     /** Starts a broker with the configured authentication and ACL. */
@@ -152,18 +129,18 @@ public final class Broker implements RunningBroker {
             StoreOpener opener,
             @Nullable AdminServer admin)
             throws StartException {
-        int shards = shards(configuration);
-        ClusterMembership membership = membership(configuration);
-        DataStore data = data(configuration, opener, membership);
+        int shards = Shards.count(configuration);
+        StorageWiring storage = StorageWiring.open(configuration, opener);
+        ClusterMembership membership = storage.membership();
         EventLoops loops = EventLoops.create(shards);
         RateLimitedEventLog events = RateLimitedEventLog.start();
         Ports ports =
                 new Ports(
-                        systemClock(),
+                        new SystemClock(),
                         loops,
                         security.authenticator(),
                         security.authorizer(),
-                        coreStore(data, membership),
+                        storage.coreStore(),
                         events);
         long seed = new SecureRandom().nextLong();
         Node node =
@@ -172,14 +149,14 @@ public final class Broker implements RunningBroker {
                         ports,
                         seed,
                         membership == null ? null : membership.ports());
-        Broker broker = new Broker(node, loops, data, membership, events);
+        Broker broker = new Broker(node, loops, storage, events);
         broker.admin = admin;
         try {
             // The rules come first: recovered groups need their strategy and offline policy.
-            NodeSharing sharing = broker.sharing(configuration);
+            NodeSharing sharing = storage.sharing(node);
             broker.sharing = sharing;
-            StreamService streams = broker.openStreams(configuration);
-            broker.recover();
+            StreamService streams = storage.openStreams(node, broker.streamLifecycle);
+            storage.recover(node);
             PresenceSweeper presence =
                     configuration.sys().presence() ? node.enablePresence(broker::portOf) : null;
             loops.start(node, security.precheck());
@@ -190,7 +167,7 @@ public final class Broker implements RunningBroker {
 
                 broker.adoptions =
                         AdoptionWiring.watch(configuration, membership, node, ports, sharing);
-                broker.awaitRoutes(); // which may take an adoption
+                RemoteRouteWait.await(node, STEP); // which may take an adoption
             }
             broker.streamLifecycle.start(configuration.streams());
             if (presence != null) {
@@ -206,34 +183,6 @@ public final class Broker implements RunningBroker {
         }
         broker.phase = Phase.READY;
         return broker;
-    }
-
-    private static @Nullable ClusterMembership membership(Configuration configuration)
-            throws StartException {
-        String version = Broker.class.getPackage().getImplementationVersion();
-        return ClusterMembership.open(configuration, version == null ? "development" : version);
-    }
-
-    private static @Nullable DataStore data(
-            Configuration configuration, StoreOpener opener, @Nullable ClusterMembership membership)
-            throws StartException {
-        try {
-            return DataStore.open(
-                    configuration, opener, membership == null ? null : membership.replication());
-        } catch (StartException e) {
-            if (membership != null) {
-                membership.close();
-            }
-            throw e;
-        }
-    }
-
-    private static @Nullable Store coreStore(
-            @Nullable DataStore data, @Nullable ClusterMembership membership) {
-        if (data == null) {
-            return null;
-        }
-        return membership == null ? data.store() : membership.guard(data.store());
     }
 
     @Override
@@ -310,19 +259,19 @@ public final class Broker implements RunningBroker {
                 data.resign();
             }
             node.streams().stop();
-            onEachShard(Shard::publishWills);
-            onEachShard(shard -> {}); // lets other shards deliver those wills
-            onEachShard(Shard::disconnectAll);
+            shards.onEach(Shard::publishWills);
+            shards.onEach(shard -> {}); // lets other shards deliver those wills
+            shards.onEach(Shard::disconnectAll);
         }
         if (open != null && !open.awaitClosed(STEP)) {
             LOG.warn("{} connections were still open after {}", open.open(), STEP);
         }
         if (loops.areStarted() && membership != null) {
-            handOver();
+            HandOver.run(node, shards, STEP, this::isFenced);
             streamLifecycle.close();
         }
         if (loops.areStarted()) {
-            onEachShard(Shard::flush); // includes the writes caused by the disconnects
+            shards.onEach(Shard::flush); // includes the writes caused by the disconnects
         }
         if (adminWiring != null) {
             adminWiring.stop();
@@ -341,80 +290,10 @@ public final class Broker implements RunningBroker {
         events.close();
     }
 
-    /** Migrates sessions and backlogs to other nodes, for as long as that makes progress. */
-    private void handOver() {
-        HandOverProgress progress = new HandOverProgress(STEP, System::nanoTime);
-        while (!isFenced() && !hasHandedOver()) {
-            if (!progress.shouldContinue(
-                    node.sessions(),
-                    node.memoryUsed() + node.sessionMemoryUsed() + node.pageBudget().used())) {
-                return;
-            }
-            LockSupport.parkNanos(POLL.toNanos());
-        }
-    }
-
     private boolean isFenced() {
         return adoptions != null
                 && data != null
                 && data.store().state() instanceof Store.State.Failed;
-    }
-
-    private boolean hasHandedOver() {
-        AtomicInteger done = new AtomicInteger();
-        onEachShard(
-                shard -> {
-                    if (shard.handOver()) {
-                        done.incrementAndGet();
-                    }
-                });
-        return done.get() == node.shards();
-    }
-
-    /** A publish would miss the subscriptions of other nodes until their routes are known. */
-    private void awaitRoutes() {
-        Cluster cluster = Objects.requireNonNull(node.cluster());
-        long begun = System.nanoTime();
-        while (!cluster.isViewComplete()) {
-            String obstacle = cluster.replicated().admissionObstacle();
-            if (System.nanoTime() - begun > (obstacle == null ? STEP : ADOPTION_WAIT).toNanos()) {
-                LOG.warn(
-                        "No client gets in yet: {}",
-                        obstacle == null
-                                ? "etcd has not listed the other nodes"
-                                : obstacle + GIVE_UP);
-                return;
-            }
-            LockSupport.parkNanos(POLL.toNanos());
-        }
-    }
-
-    /** Includes the stored runtime rules. */
-    private NodeSharing sharing(Configuration configuration) throws StartException {
-        SharingRules configured = configuration.sharing().rules();
-        return data == null
-                ? NodeSharing.restored(node, configured, StoredRules.NONE)
-                : data.sharing(node, configured);
-    }
-
-    /** Before the recovery, so that streams capture the wills that it publishes. */
-    private StreamService openStreams(Configuration configuration) throws StartException {
-        StreamService streams = new StreamService(node.streams(), configuration.streams());
-        try {
-            if (data != null) {
-                streamLifecycle.open(data.store(), data.logs(), data.slots());
-            }
-        } catch (StoreException e) {
-            throw new StartException(
-                    "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
-        }
-        return streams;
-    }
-
-    private void recover() throws StartException {
-        if (data != null) {
-            data.recover(node);
-        }
     }
 
     /**
@@ -423,8 +302,8 @@ public final class Broker implements RunningBroker {
      */
     private void awaitRecoveryTasks() {
         if (data != null) {
-            onEachShard(shard -> {});
-            onEachShard(shard -> {});
+            shards.onEach(shard -> {});
+            shards.onEach(shard -> {});
         }
     }
 
@@ -450,47 +329,5 @@ public final class Broker implements RunningBroker {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));
         }
         listening = List.copyOf(bound);
-    }
-
-    /** Runs a step on all shards in parallel and waits for them, with a timeout. */
-    private void onEachShard(Consumer<Shard> step) {
-        CountDownLatch done = new CountDownLatch(node.shards());
-        for (int i = 0; i < node.shards(); i++) {
-            Shard shard = node.shard(i);
-            shard.execute(
-                    () -> {
-                        step.accept(shard);
-                        done.countDown();
-                    });
-        }
-        try {
-            if (!done.await(STEP.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a shard did not finish a step within {}", STEP);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Half of the cores unless configured: the kernel, JIT and GC need the rest. */
-    private static int shards(Configuration configuration) {
-        int configured = configuration.node().shards();
-        int half = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        return Math.min(Node.MAXIMUM_SHARDS, configured > 0 ? configured : half);
-    }
-
-    private static Clock systemClock() {
-        long origin = System.nanoTime();
-        return new Clock() {
-            @Override
-            public long millis() {
-                return (System.nanoTime() - origin) / 1_000_000;
-            }
-
-            @Override
-            public long wallMillis() {
-                return System.currentTimeMillis();
-            }
-        };
     }
 }

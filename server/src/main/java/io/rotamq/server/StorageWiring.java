@@ -1,0 +1,80 @@
+package io.rotamq.server;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.port.StoreException;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.sharing.NodeSharing;
+import io.rotamq.server.sharing.StoredRules;
+import io.rotamq.server.stream.StreamLifecycle;
+import io.rotamq.server.stream.StreamService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the store, with the cluster membership that may replicate it, and restores a node from it.
+ *
+ * @param data null if storage is disabled
+ * @param membership null on a standalone broker
+ */
+record StorageWiring(
+        Configuration configuration,
+        @Nullable DataStore data,
+        @Nullable ClusterMembership membership) {
+
+    static StorageWiring open(Configuration configuration, StoreOpener opener)
+            throws StartException {
+        String version = Broker.class.getPackage().getImplementationVersion();
+        ClusterMembership membership =
+                ClusterMembership.open(configuration, version == null ? "development" : version);
+        try {
+            DataStore data =
+                    DataStore.open(
+                            configuration,
+                            opener,
+                            membership == null ? null : membership.replication());
+            return new StorageWiring(configuration, data, membership);
+        } catch (StartException e) {
+            if (membership != null) {
+                membership.close();
+            }
+            throw e;
+        }
+    }
+
+    /** The store as the core uses it. */
+    @Nullable Store coreStore() {
+        if (data == null) {
+            return null;
+        }
+        return membership == null ? data.store() : membership.guard(data.store());
+    }
+
+    /** The configured sharing rules, and the stored runtime rules. */
+    NodeSharing sharing(Node node) throws StartException {
+        SharingRules configured = configuration.sharing().rules();
+        return data == null
+                ? NodeSharing.restored(node, configured, StoredRules.NONE)
+                : data.sharing(node, configured);
+    }
+
+    /** Before the recovery, so that streams capture the wills that it publishes. */
+    StreamService openStreams(Node node, StreamLifecycle lifecycle) throws StartException {
+        StreamService streams = new StreamService(node.streams(), configuration.streams());
+        try {
+            if (data != null) {
+                lifecycle.open(data.store(), data.logs(), data.slots());
+            }
+        } catch (StoreException e) {
+            throw new StartException(
+                    "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
+        }
+        return streams;
+    }
+
+    void recover(Node node) throws StartException {
+        if (data != null) {
+            data.recover(node);
+        }
+    }
+}
