@@ -7,9 +7,6 @@ import io.rotamq.core.port.Store.Failure;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,23 +15,10 @@ import org.rocksdb.RocksDBException;
 /**
  * A log in a store. The storage thread assigns offsets and checks the owner's epoch just before
  * each write, so a refused append leaves no gap. {@link #next} belongs to that thread; readers see
- * only records before {@link #end}.
- *
- * <p>Every key starts with the length and name of the log. Then follows the key of a {@link
- * LogChunk} (kind LOG), or {@code m} for the epoch and first offset, or {@code c} and the name of a
- * cursor (both of kind CURSOR).
+ * only records before {@link #end}. {@link LogKeys} describes the layout.
  */
 public final class RocksDbLog implements Log {
-    private static final int META = 'm';
-    private static final int CURSOR = 'c';
-
-    /** Flags a stored position that is followed by the length-prefixed cursor state. */
-    private static final long HAS_STATE = Long.MIN_VALUE;
-
-    /** Chunks fetched at a time, which bounds how far a read overshoots its bytes. */
-    private static final int MAX_CHUNKS = 16;
-
-    private final byte[] name;
+    private final LogKeys keys;
     private final GroupCommit commits;
     private final StoreReader storeReader;
 
@@ -55,8 +39,8 @@ public final class RocksDbLog implements Log {
     /** Everything before it is trimmed, though the first chunk may still hold some of it. */
     private volatile long start;
 
-    private RocksDbLog(byte[] name, GroupCommit commits, StoreReader storeReader) {
-        this.name = name;
+    private RocksDbLog(LogKeys keys, GroupCommit commits, StoreReader storeReader) {
+        this.keys = keys;
         this.commits = commits;
         this.storeReader = storeReader;
     }
@@ -64,8 +48,7 @@ public final class RocksDbLog implements Log {
     /** Recovers the epoch and the offset range of the log. */
     static RocksDbLog open(
             String name, GroupCommit commits, StoreReader storeReader, CloseGuard guard) {
-        RocksDbLog log =
-                new RocksDbLog(name.getBytes(StandardCharsets.UTF_8), commits, storeReader);
+        RocksDbLog log = new RocksDbLog(LogKeys.of(name), commits, storeReader);
         try {
             return guard.run(
                     () -> {
@@ -78,7 +61,7 @@ public final class RocksDbLog implements Log {
     }
 
     private void recover() throws RocksDBException {
-        byte[] meta = storeReader.get(Kind.CURSOR, metaKey(name));
+        byte[] meta = storeReader.get(Kind.CURSOR, keys.meta());
         if (meta != null) {
             ByteBuffer fields = ByteBuffer.wrap(meta);
             owner = fields.getLong();
@@ -87,8 +70,8 @@ public final class RocksDbLog implements Log {
         next = first;
         storeReader.last(
                 Kind.LOG,
-                record(first),
-                record(Long.MAX_VALUE),
+                keys.record(first),
+                keys.record(Long.MAX_VALUE),
                 entry -> next = LogChunk.lastOffset(entry.key()) + 1);
         start = first;
         end = next;
@@ -97,7 +80,7 @@ public final class RocksDbLog implements Log {
     @Override
     public void takeover(long epoch, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     boolean isAllowed() {
                         return epoch > owner;
@@ -119,7 +102,11 @@ public final class RocksDbLog implements Log {
     @Override
     public void append(
             long epoch, List<byte[]> records, String reader, Cursor cursor, Answer answer) {
-        append(epoch, records, batch -> putCursor(batch, reader, cursor), answer);
+        append(
+                epoch,
+                records,
+                batch -> CursorFormat.put(batch, keys.cursor(reader), cursor),
+                answer);
     }
 
     private void append(long epoch, List<byte[]> records, Consumer<Batch> extra, Answer answer) {
@@ -128,12 +115,7 @@ public final class RocksDbLog implements Log {
             bytes += record.length;
         }
         commits.submit(
-                new LogWrite(bytes, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, bytes, answer) {
                     @Override
                     long fill(Batch batch) {
                         truncatesTail = dirtyTail;
@@ -148,17 +130,12 @@ public final class RocksDbLog implements Log {
                 });
     }
 
-    /** A log has no owner before its first takeover. */
-    private boolean isOwner(long epoch) {
-        return epoch == owner && owner > 0;
-    }
-
     private long put(List<byte[]> records, Batch batch) {
         if (dirtyTail) {
-            batch.deleteRange(Kind.LOG, record(next), record(Long.MAX_VALUE));
+            batch.deleteRange(Kind.LOG, keys.record(next), keys.record(Long.MAX_VALUE));
         }
         long from = next;
-        LogChunk.put(batch, name, from, records);
+        LogChunk.put(batch, keys.name(), from, records);
         next += records.size();
         return from;
     }
@@ -166,16 +143,11 @@ public final class RocksDbLog implements Log {
     @Override
     public void trim(long epoch, long to, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     long fill(Batch batch) {
                         long target = Math.max(first, Math.min(to, next));
-                        batch.deleteRange(Kind.LOG, record(first), record(target));
+                        batch.deleteRange(Kind.LOG, keys.record(first), keys.record(target));
                         first = target;
                         putMeta(batch.essential());
                         return first;
@@ -186,15 +158,10 @@ public final class RocksDbLog implements Log {
     @Override
     public void saveCursor(long epoch, String reader, Cursor cursor, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     long fill(Batch batch) {
-                        putCursor(batch.essential(), reader, cursor);
+                        CursorFormat.put(batch.essential(), keys.cursor(reader), cursor);
                         return cursor.position();
                     }
 
@@ -210,33 +177,14 @@ public final class RocksDbLog implements Log {
                 });
     }
 
-    private void putCursor(Batch batch, String reader, Cursor cursor) {
-        batch.put(Kind.CURSOR).bytes(key(CURSOR, reader.getBytes(StandardCharsets.UTF_8))).value();
-        byte[] state = cursor.state();
-        if (state.length == 0) {
-            batch.u64(cursor.position());
-        } else {
-            batch.u64(cursor.position() | HAS_STATE).u32(state.length).bytes(state);
-        }
-        for (long word : cursor.acknowledged()) {
-            batch.u64(word);
-        }
-        batch.end();
-    }
-
     @Override
     public void startAt(long epoch, long offset, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     long fill(Batch batch) {
                         if (next < offset) {
-                            batch.deleteRange(Kind.LOG, record(first), record(offset));
+                            batch.deleteRange(Kind.LOG, keys.record(first), keys.record(offset));
                             first = offset;
                             next = offset;
                         }
@@ -248,16 +196,10 @@ public final class RocksDbLog implements Log {
     @Override
     public void deleteCursor(long epoch, String reader, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     long fill(Batch batch) {
-                        batch.delete(
-                                Kind.CURSOR, key(CURSOR, reader.getBytes(StandardCharsets.UTF_8)));
+                        batch.delete(Kind.CURSOR, keys.cursor(reader));
                         return 0;
                     }
                 });
@@ -266,16 +208,12 @@ public final class RocksDbLog implements Log {
     @Override
     public void delete(long epoch, Answer answer) {
         commits.submit(
-                new LogWrite(0, answer) {
-                    @Override
-                    boolean isAllowed() {
-                        return isOwner(epoch);
-                    }
-
+                new LogWrite(epoch, 0, answer) {
                     @Override
                     long fill(Batch batch) {
-                        batch.deleteRange(Kind.LOG, record(first), record(Long.MAX_VALUE));
-                        batch.deleteRange(Kind.CURSOR, key(0, new byte[0]), key(0xFF, new byte[0]));
+                        batch.deleteRange(
+                                Kind.LOG, keys.record(first), keys.record(Long.MAX_VALUE));
+                        batch.deleteRange(Kind.CURSOR, keys.cursorsFrom(), keys.cursorsTo());
                         first = next;
                         return first;
                     }
@@ -291,7 +229,9 @@ public final class RocksDbLog implements Log {
     public void read(long from, int max, int maxBytes, Reading reading) {
         long limit = end;
         storeReader.submit(
-                () -> new Page(max, maxBytes).read(Math.max(from, start), limit),
+                () ->
+                        new LogRead(storeReader, keys, max, maxBytes)
+                                .read(Math.max(from, start), limit),
                 new StoreReader.Callback<List<Entry>>() {
                     @Override
                     public void read(List<Entry> found) {
@@ -307,13 +247,16 @@ public final class RocksDbLog implements Log {
 
     @Override
     public void cursor(String reader, CursorReading reading) {
-        byte[] key = key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
+        byte[] key = keys.cursor(reader);
         storeReader.submit(
                 () -> storeReader.byKey(Kind.CURSOR, List.of(key)),
                 new StoreReader.Callback<List<Store.Entry>>() {
                     @Override
                     public void read(List<Store.Entry> found) {
-                        reading.read(found.isEmpty() ? null : decode(found.getFirst().value()));
+                        reading.read(
+                                found.isEmpty()
+                                        ? null
+                                        : CursorFormat.read(found.getFirst().value()));
                     }
 
                     @Override
@@ -323,108 +266,15 @@ public final class RocksDbLog implements Log {
                 });
     }
 
-    private static Cursor decode(byte[] value) {
-        ByteBuffer fields = ByteBuffer.wrap(value);
-        long position = fields.getLong();
-        byte[] state = new byte[(position & HAS_STATE) == 0 ? 0 : fields.getInt()];
-        fields.get(state);
-        long[] acknowledged = new long[fields.remaining() / Long.BYTES];
-        fields.asLongBuffer().get(acknowledged);
-        return new Cursor(position & ~HAS_STATE, acknowledged, state);
-    }
-
     private long putMeta(Batch batch) {
-        batch.put(Kind.CURSOR).bytes(metaKey(name)).value().u64(owner).u64(first).end();
+        batch.put(Kind.CURSOR).bytes(keys.meta()).value().u64(owner).u64(first).end();
         return next;
-    }
-
-    private byte[] record(long offset) {
-        return recordKey(name, offset);
-    }
-
-    static byte[] metaKey(byte[] name) {
-        return key(name, META, new byte[0]);
-    }
-
-    /** The name of the log that a key belongs to; empty if the key is too short to have one. */
-    static byte[] nameIn(byte[] key) {
-        int end =
-                key.length < Short.BYTES
-                        ? Integer.MAX_VALUE
-                        : Short.BYTES + ByteBuffer.wrap(key).getChar();
-        return end > key.length ? new byte[0] : Arrays.copyOfRange(key, Short.BYTES, end);
-    }
-
-    /** Reads the value of a {@link #metaKey}. */
-    static long firstOffsetIn(byte[] meta) {
-        return ByteBuffer.wrap(meta).getLong(Long.BYTES);
-    }
-
-    static byte[] recordKey(byte[] name, long offset) {
-        return ByteBuffer.allocate(Short.BYTES + name.length + Long.BYTES)
-                .putShort((short) name.length)
-                .put(name)
-                .putLong(offset)
-                .array();
-    }
-
-    private byte[] key(int type, byte[] rest) {
-        return key(name, type, rest);
-    }
-
-    private static byte[] key(byte[] name, int type, byte[] rest) {
-        return ByteBuffer.allocate(Short.BYTES + name.length + 1 + rest.length)
-                .putShort((short) name.length)
-                .put(name)
-                .put((byte) type)
-                .put(rest)
-                .array();
-    }
-
-    /** The result of one read, collected on the reading thread. */
-    private final class Page {
-        private final List<Entry> entries = new ArrayList<>();
-        private final int max;
-        private long room;
-
-        Page(int max, int maxBytes) {
-            this.max = max;
-            this.room = maxBytes;
-        }
-
-        List<Entry> read(long from, long limit) throws RocksDBException {
-            long at = from;
-            int wanted = 1;
-            while (at < limit && entries.size() < max) {
-                List<Store.Entry> chunks =
-                        storeReader.range(Kind.LOG, record(at), record(limit), wanted);
-                for (Store.Entry chunk : chunks) {
-                    if (!LogChunk.read(chunk.key(), chunk.value(), at, this::add)) {
-                        return entries;
-                    }
-                    at = LogChunk.lastOffset(chunk.key()) + 1;
-                    wanted = Math.clamp(room / (chunk.value().length + 1), 1, MAX_CHUNKS);
-                }
-                if (chunks.isEmpty()) {
-                    break;
-                }
-            }
-            return entries;
-        }
-
-        private boolean add(Entry entry) {
-            if (!entries.isEmpty() && entry.offset() != entries.getLast().offset() + 1) {
-                return false; // trimmed between two fetches
-            }
-            entries.add(entry);
-            room -= entry.record().length;
-            return entries.size() < max && room > 0;
-        }
     }
 
     /** A change to the log, applied in queue order on the storage thread. */
     private abstract class LogWrite extends WriteRequest {
         private final Batch batch = new Batch();
+        private final long callerEpoch;
         private final Answer answer;
         private @Nullable Refusal refusal;
         private long result;
@@ -438,13 +288,18 @@ public final class RocksDbLog implements Log {
         private long firstBefore;
         private long ownerBefore;
 
-        LogWrite(long bytes, Answer answer) {
+        LogWrite(long callerEpoch, long bytes, Answer answer) {
             super(bytes);
+            this.callerEpoch = callerEpoch;
             this.answer = answer;
         }
 
-        /** False if the epoch of the caller is fenced. */
-        abstract boolean isAllowed();
+        /**
+         * False if the epoch of the caller is fenced. A log has no owner before its first takeover.
+         */
+        boolean isAllowed() {
+            return callerEpoch == owner && owner > 0;
+        }
 
         /** Adds the change to the batch; returns the offset to answer with. */
         abstract long fill(Batch batch);

@@ -166,15 +166,14 @@ public final class StoreView implements AutoCloseable {
     public long records(String log) {
         byte[] name = log.getBytes(StandardCharsets.UTF_8);
         try (RocksIterator chunks = rocks.newIterator(columns.get(Kind.LOG))) {
-            byte[] meta = rocks.get(columns.get(Kind.CURSOR), RocksDbLog.metaKey(name));
-            long first = meta == null ? 0 : RocksDbLog.firstOffsetIn(meta);
-            chunks.seekForPrev(RocksDbLog.recordKey(name, Long.MAX_VALUE));
+            LogKeys keys = new LogKeys(name);
+            byte[] meta = rocks.get(columns.get(Kind.CURSOR), keys.meta());
+            long first = meta == null ? 0 : LogKeys.firstOffsetIn(meta);
+            chunks.seekForPrev(keys.record(Long.MAX_VALUE));
             chunks.status();
             boolean found =
                     chunks.isValid()
-                            && Arrays.compareUnsigned(
-                                            chunks.key(), RocksDbLog.recordKey(name, first))
-                                    >= 0;
+                            && Arrays.compareUnsigned(chunks.key(), keys.record(first)) >= 0;
             return found ? LogChunk.lastOffset(chunks.key()) + 1 - first : 0;
         } catch (RocksDBException e) {
             throw new StoreException("cannot read log %s: %s".formatted(log, e.getMessage()), e);

@@ -41,13 +41,11 @@ record TrimmedRange(String fromHex, String toHex) {
         try (RocksIterator entries = database.rocks().newIterator(database.column(Kind.CURSOR))) {
             for (entries.seekToFirst(); entries.isValid(); entries.next()) {
                 byte[] key = entries.key();
-                byte[] log = RocksDbLog.nameIn(key);
-                if (Arrays.equals(key, RocksDbLog.metaKey(log))) {
-                    long first = RocksDbLog.firstOffsetIn(entries.value());
-                    ranges.add(
-                            new TrimmedRange(
-                                    from, HEX.formatHex(RocksDbLog.recordKey(log, first))));
-                    from = HEX.formatHex(RocksDbLog.recordKey(log, Long.MAX_VALUE));
+                LogKeys log = LogKeys.around(key);
+                if (Arrays.equals(key, log.meta())) {
+                    long first = LogKeys.firstOffsetIn(entries.value());
+                    ranges.add(new TrimmedRange(from, HEX.formatHex(log.record(first))));
+                    from = HEX.formatHex(log.record(Long.MAX_VALUE));
                 }
             }
             entries.status();

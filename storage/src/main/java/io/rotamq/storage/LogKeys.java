@@ -1,0 +1,76 @@
+package io.rotamq.storage;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The keys of one log. Each starts with the length and name of the log. Then follows the key of a
+ * {@link LogChunk} (kind LOG), or {@code m} for the epoch and first offset, or {@code c} and the
+ * name of a cursor (both of kind CURSOR).
+ */
+final class LogKeys {
+    private static final int META = 'm';
+    private static final int CURSOR = 'c';
+
+    private final byte[] name;
+
+    LogKeys(byte[] name) {
+        this.name = name;
+    }
+
+    static LogKeys of(String name) {
+        return new LogKeys(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Those of the log that a key belongs to; its name is empty if the key is too short. */
+    static LogKeys around(byte[] key) {
+        int end =
+                key.length < Short.BYTES
+                        ? Integer.MAX_VALUE
+                        : Short.BYTES + ByteBuffer.wrap(key).getChar();
+        return new LogKeys(
+                end > key.length ? new byte[0] : Arrays.copyOfRange(key, Short.BYTES, end));
+    }
+
+    /** Reads the value of a {@link #meta} key. */
+    static long firstOffsetIn(byte[] meta) {
+        return ByteBuffer.wrap(meta).getLong(Long.BYTES);
+    }
+
+    byte[] name() {
+        return name;
+    }
+
+    byte[] record(long offset) {
+        return prefixed(Long.BYTES).putLong(offset).array();
+    }
+
+    byte[] meta() {
+        return key(META, new byte[0]);
+    }
+
+    byte[] cursor(String reader) {
+        return key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Precedes all the log's keys of kind CURSOR. */
+    byte[] cursorsFrom() {
+        return key(0, new byte[0]);
+    }
+
+    /** Follows all the log's keys of kind CURSOR. */
+    byte[] cursorsTo() {
+        return key(0xFF, new byte[0]);
+    }
+
+    private byte[] key(int type, byte[] rest) {
+        return prefixed(1 + rest.length).put((byte) type).put(rest).array();
+    }
+
+    private ByteBuffer prefixed(int rest) {
+        return ByteBuffer.allocate(Short.BYTES + name.length + rest)
+                .putShort((short) name.length)
+                .put(name);
+    }
+}
