@@ -6,7 +6,7 @@ import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.durable.RetainedRecord;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.MemoryStore;
@@ -38,7 +38,7 @@ final class Entries {
     final Map<ExpectedDelivery, DeliveryRecord> delivered = new HashMap<>();
     final Map<ExpectedDelivery, BacklogRecord> waiting = new HashMap<>();
 
-    private final Map<Long, RunRecord.Owner> runs = new HashMap<>();
+    private final Map<Long, SegmentRecord.Owner> segments = new HashMap<>();
     private final Simulation simulation;
 
     Entries(Simulation simulation) {
@@ -67,9 +67,9 @@ final class Entries {
     }
 
     private void addBacklog(byte[] key, byte[] value) {
-        if (RunRecord.isKey(key)) {
-            RunRecord run = RunRecord.read(key, value);
-            runs.put(run.id(), run.owner());
+        if (SegmentRecord.isKey(key)) {
+            SegmentRecord segment = SegmentRecord.read(key, value);
+            segments.put(segment.id(), segment.owner());
         } else {
             add(BacklogRecord.read(key, value));
         }
@@ -77,7 +77,7 @@ final class Entries {
 
     /** A paged message counts as the records that loading it would write. */
     private void add(PageRecord record) {
-        RunRecord.Owner owner = runs.get(record.position().run());
+        SegmentRecord.Owner owner = segments.get(record.position().segment());
         simulation.check(owner != null, "a page of nobody: %s", record);
         long id = -1L - messages.size();
         add(new MessageRecord(id, record.content(), 0));

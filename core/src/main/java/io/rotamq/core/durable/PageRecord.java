@@ -2,17 +2,18 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A queued message on disk, with its payload inline, so that recovery need not read it to count
- * references. Its key is its byte offset in a run, so a key range is a page of bounded size.
- * Internal.
+ * references. Its key is its byte offset in a segment, so a key range is a page of bounded size.
  *
  * @param identity its cluster-wide identity; 0 on a standalone node
  * @param options those of a session's delivery; null in a group's backlog
  */
+@Internal
 public record PageRecord(
         Position position,
         Content content,
@@ -22,12 +23,12 @@ public record PageRecord(
     private static final int PREFIX = 0;
 
     /**
-     * Where a message is in its run.
+     * Where a message is in its segment.
      *
-     * @param ordinal counts the run's messages, so that a gap tells how many are lost
+     * @param ordinal counts the segment's messages, so that a gap tells how many are lost
      * @param size the distance to the next offset
      */
-    public record Position(long run, long offset, long ordinal, long size) {
+    public record Position(long segment, long offset, long ordinal, long size) {
         public static Position read(byte[] key) {
             RecordReader in = RecordReader.key(Kind.LOG, key);
             in.u16();
@@ -35,7 +36,7 @@ public record PageRecord(
         }
 
         private Batch write(Batch batch) {
-            return batch.u16(PREFIX).u64(run).u64(offset).varint(ordinal).varint(size);
+            return batch.u16(PREFIX).u64(segment).u64(offset).varint(ordinal).varint(size);
         }
 
         public void delete(Batch batch) {
@@ -44,10 +45,10 @@ public record PageRecord(
     }
 
     /** Sorts just before the message at that offset. */
-    public static byte[] key(long run, long offset) {
+    public static byte[] key(long segment, long offset) {
         return ByteBuffer.allocate(Short.BYTES + 2 * Long.BYTES)
                 .putShort((short) PREFIX)
-                .putLong(run)
+                .putLong(segment)
                 .putLong(offset)
                 .array();
     }

@@ -1,41 +1,42 @@
 package io.rotamq.core.durable;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link SessionSnapshot} says about paged messages, which follow their session in batches.
- * Internal.
  *
- * @param ahead in a manifest, how many of the snapshot's deliveries precede the runs
- * @param runs in a manifest, those to await, in order; in a batch, the one that it continues
+ * @param ahead in a manifest, how many of the snapshot's deliveries precede the segments
+ * @param segments in a manifest, those to await, in order; in a batch, the one that it continues
  */
-public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
+@Internal
+public record PageTransfer(Type type, int ahead, List<Cursor> segments) {
     /** The ordinals are sent, so the order must never change. */
     public enum Type {
         MANIFEST,
-        /** Messages of a run that a manifest announced; none ends the run. */
+        /** Messages of a segment that a manifest announced; none ends the segment. */
         BATCH,
         /** The same, but the receiver may never have had the manifest. */
         UNANNOUNCED_BATCH
     }
 
     /**
-     * A run, and the ordinal of its next message.
+     * A segment, and the ordinal of its next message.
      *
-     * @param inherited see {@link RunRecord.Extent#inherited}
+     * @param inherited see {@link SegmentRecord.Extent#inherited}
      */
     public record Cursor(long token, long ordinal, boolean inherited) {}
 
     @SuppressWarnings("EnumOrdinal") // its order is part of the format
     List<Long> numbers() {
         List<Long> numbers = new ArrayList<>(List.of((long) type.ordinal(), (long) ahead));
-        for (Cursor run : runs) {
-            numbers.add(run.token());
-            numbers.add(run.ordinal());
-            numbers.add(run.inherited() ? 1L : 0L);
+        for (Cursor segment : segments) {
+            numbers.add(segment.token());
+            numbers.add(segment.ordinal());
+            numbers.add(segment.inherited() ? 1L : 0L);
         }
         return numbers;
     }
@@ -52,10 +53,10 @@ public record PageTransfer(Type type, int ahead, List<Cursor> runs) {
                 || type >= Type.values().length) {
             throw new StoreException("the pages of a session snapshot are damaged");
         }
-        List<Cursor> runs = new ArrayList<>();
+        List<Cursor> segments = new ArrayList<>();
         for (int i = 2; i < numbers.size(); i += 3) {
-            runs.add(new Cursor(numbers.get(i), numbers.get(i + 1), numbers.get(i + 2) != 0));
+            segments.add(new Cursor(numbers.get(i), numbers.get(i + 1), numbers.get(i + 2) != 0));
         }
-        return new PageTransfer(Type.values()[(int) type], numbers.get(1).intValue(), runs);
+        return new PageTransfer(Type.values()[(int) type], numbers.get(1).intValue(), segments);
     }
 }

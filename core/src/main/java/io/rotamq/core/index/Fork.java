@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * +}, at most one that is {@code #}, and any number of others, the literals, which a subclass finds
  * by hash. Read without a lock, written only under the lock of {@link LevelTree}.
  */
-abstract sealed class Fork<V> implements Below<V> permits Table, Directory {
+abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
     private volatile @Nullable Node<V> plus;
     private volatile @Nullable Node<V> many;
 
@@ -73,7 +73,7 @@ abstract sealed class Fork<V> implements Below<V> permits Table, Directory {
      * node.
      */
     @SuppressWarnings("ReferenceEquality") // nodes have no other
-    final Below<V> without(Node<V> node) {
+    final Children<V> without(Node<V> node) {
         Fork<V> rest = this;
         if (node == plus) {
             plus = null;

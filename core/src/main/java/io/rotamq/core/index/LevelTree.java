@@ -139,7 +139,7 @@ final class LevelTree<V> {
     private Node<V> split(Node<V> node, int shared, byte[] key, int position, V value) {
         byte[] upper = Arrays.copyOf(node.label, shared - 1);
         byte[] lower = Arrays.copyOfRange(node.label, shared, node.label.length);
-        Node<V> rest = new Node<>(lower, hashOfFirstLevel(lower), node.value(), node.below());
+        Node<V> rest = new Node<>(lower, hashOfFirstLevel(lower), node.value(), node.children());
         if (position + shared > key.length) {
             return new Node<>(upper, node.hash, value, rest);
         }
@@ -149,14 +149,14 @@ final class LevelTree<V> {
 
     /** Takes away what has no more reason to be there once the node lost its value. */
     private void prune(Node<V> grandparent, Node<V> parent, Node<V> node) {
-        Below<V> below = node.below();
-        if (below instanceof Node<V> only) {
+        Children<V> children = node.children();
+        if (children instanceof Node<V> only) {
             replace(parent, node, join(node, only));
-        } else if (below == null) {
+        } else if (children == null) {
             detach(parent, node);
             if (parent != root
                     && parent.value() == null
-                    && parent.below() instanceof Node<V> only) {
+                    && parent.children() instanceof Node<V> only) {
                 replace(grandparent, parent, join(parent, only));
             }
         }
@@ -166,30 +166,30 @@ final class LevelTree<V> {
         byte[] label = Arrays.copyOf(upper.label, upper.label.length + 1 + lower.label.length);
         label[upper.label.length] = Levels.SLASH;
         System.arraycopy(lower.label, 0, label, upper.label.length + 1, lower.label.length);
-        return new Node<>(label, upper.hash, lower.value(), lower.below());
+        return new Node<>(label, upper.hash, lower.value(), lower.children());
     }
 
     private void attach(Node<V> parent, Node<V> node) {
-        switch (parent.below()) {
-            case null -> parent.below(node);
-            case Node<V> only -> parent.below(Fork.of(only, node));
-            case Fork<V> fork -> parent.below(fork.with(node));
+        switch (parent.children()) {
+            case null -> parent.children(node);
+            case Node<V> only -> parent.children(Fork.of(only, node));
+            case Fork<V> fork -> parent.children(fork.with(node));
         }
     }
 
     private void replace(Node<V> parent, Node<V> node, Node<V> replacement) {
-        if (parent.below() instanceof Fork<V> fork) {
+        if (parent.children() instanceof Fork<V> fork) {
             fork.replace(node, replacement);
         } else {
-            parent.below(replacement);
+            parent.children(replacement);
         }
     }
 
     private void detach(Node<V> parent, Node<V> node) {
-        if (parent.below() instanceof Fork<V> fork) {
-            parent.below(fork.without(node));
+        if (parent.children() instanceof Fork<V> fork) {
+            parent.children(fork.without(node));
         } else {
-            parent.below(null);
+            parent.children(null);
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * stored when it was replaced. Value and what lies below are volatile: a reader that sees them sees
  * all that the writer did before. Written only under the lock of {@link LevelTree}.
  */
-final class Node<V> implements Below<V> {
+final class Node<V> implements Children<V> {
     /** Result of {@link #consume}: the topic is not below this node. */
     static final int NONE = -1;
 
@@ -30,13 +30,13 @@ final class Node<V> implements Below<V> {
     final int hash;
 
     private volatile @Nullable V value;
-    private volatile @Nullable Below<V> below;
+    private volatile @Nullable Children<V> children;
 
-    Node(byte[] label, int hash, @Nullable V value, @Nullable Below<V> below) {
+    Node(byte[] label, int hash, @Nullable V value, @Nullable Children<V> children) {
         this.label = label;
         this.hash = hash;
         this.value = value;
-        this.below = below;
+        this.children = children;
     }
 
     /** A node for the levels of {@code key} from {@code position} to the end. */
@@ -53,12 +53,12 @@ final class Node<V> implements Below<V> {
         value = newValue;
     }
 
-    @Nullable Below<V> below() {
-        return below;
+    @Nullable Children<V> children() {
+        return children;
     }
 
-    void below(@Nullable Below<V> newBelow) {
-        below = newBelow;
+    void children(@Nullable Children<V> next) {
+        children = next;
     }
 
     boolean startsWith(byte first) {
@@ -74,7 +74,7 @@ final class Node<V> implements Below<V> {
      * literally.
      */
     @Nullable Node<V> child(byte[] key, int position, long hashKey) {
-        Below<V> children = below;
+        Children<V> children = this.children;
         return switch (children) {
             case null -> null;
             case Node<V> only ->

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param <M> a retained message
  */
 public final class Replay<M> {
-    private final TreeCursor<Held<M>> cursor;
+    private final TreeCursor<RetainedEntry<M>> cursor;
 
-    Replay(TreeCursor<Held<M>> cursor) {
+    Replay(TreeCursor<RetainedEntry<M>> cursor) {
         this.cursor = cursor;
     }
 
@@ -50,7 +50,7 @@ public final class Replay<M> {
     }
 
     private @Nullable M next() {
-        Held<M> held = cursor.step();
-        return held == null ? null : held.message();
+        RetainedEntry<M> entry = cursor.step();
+        return entry == null ? null : entry.message();
     }
 }

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedMessages<M> {
     /** Seen by tests, which look at its shape. */
-    final LevelTree<Held<M>> tree;
+    final LevelTree<RetainedEntry<M>> tree;
 
     private final Object purging = new Object();
-    private TreeCursor<Held<M>> purge;
+    private TreeCursor<RetainedEntry<M>> purge;
 
     /**
      * @param seed decides where topics lie in tables; to be kept from clients, so that none can
@@ -37,8 +37,8 @@ public final class RetainedMessages<M> {
 
     /** The message of exactly this topic. */
     public @Nullable M get(TopicName topic) {
-        Held<M> held = tree.get(topic.toUtf8());
-        return held == null ? null : held.message();
+        RetainedEntry<M> entry = tree.get(topic.toUtf8());
+        return entry == null ? null : entry.message();
     }
 
     /**
@@ -100,8 +100,8 @@ public final class RetainedMessages<M> {
             }
             int removed = 0;
             for (int i = 0; i < maxSteps && !purge.done(); i++) {
-                Held<M> held = purge.step();
-                M message = held == null ? null : held.message();
+                RetainedEntry<M> entry = purge.step();
+                M message = entry == null ? null : entry.message();
                 if (message != null && unwanted.test(message)) {
                     removed += remove(purge.key(), message) == null ? 0 : 1;
                 }
@@ -110,7 +110,7 @@ public final class RetainedMessages<M> {
         }
     }
 
-    private static final class Put<M> implements TopicTrie.Update<Held<M>> {
+    private static final class Put<M> implements TopicTrie.Update<RetainedEntry<M>> {
         private final M message;
         private @Nullable M replaced;
 
@@ -119,17 +119,17 @@ public final class RetainedMessages<M> {
         }
 
         @Override
-        public Held<M> apply(@Nullable Held<M> held) {
-            if (held == null) {
-                return new Held<>(message);
+        public RetainedEntry<M> apply(@Nullable RetainedEntry<M> entry) {
+            if (entry == null) {
+                return new RetainedEntry<>(message);
             }
-            replaced = held.message();
-            held.message(message);
-            return held;
+            replaced = entry.message();
+            entry.message(message);
+            return entry;
         }
     }
 
-    private static final class Removal<M> implements TopicTrie.Update<Held<M>> {
+    private static final class Removal<M> implements TopicTrie.Update<RetainedEntry<M>> {
         private final @Nullable M expected;
         private @Nullable M removed;
 
@@ -139,12 +139,12 @@ public final class RetainedMessages<M> {
 
         @Override
         @SuppressWarnings("ReferenceEquality") // an equal message that came later stays
-        public @Nullable Held<M> apply(@Nullable Held<M> held) {
-            if (held == null || (expected != null && held.message() != expected)) {
-                return held;
+        public @Nullable RetainedEntry<M> apply(@Nullable RetainedEntry<M> entry) {
+            if (entry == null || (expected != null && entry.message() != expected)) {
+                return entry;
             }
-            removed = held.message();
-            held.message(null);
+            removed = entry.message();
+            entry.message(null);
             return null;
         }
     }

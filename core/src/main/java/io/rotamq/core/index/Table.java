@@ -160,7 +160,7 @@ final class Table<V> extends Fork<V> {
     }
 
     /** What a fork is not needed for, if only one node is left, else the fork itself. */
-    Below<V> orItsOnlyNode() {
+    Children<V> orItsOnlyNode() {
         Node<V> wildcard = plus() == null ? many() : plus();
         if (live > 1 || (live == 1 && wildcard != null) || (plus() != null && many() != null)) {
             return this;

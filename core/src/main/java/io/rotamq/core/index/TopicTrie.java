@@ -112,8 +112,8 @@ public final class TopicTrie<V> {
     /** Hands over the values of all filters that match the topic, in no order. */
     public void match(TopicName topic, Consumer<? super V> sink) {
         boolean wildcards = !topic.startsWithDollar();
-        Below<V> below = tree.root().below();
-        if (below instanceof Fork<V> fork) {
+        Children<V> children = tree.root().children();
+        if (children instanceof Fork<V> fork) {
             Node<V> literal = fork.find(topic, 0, tree.hashKey());
             if (literal != null) {
                 walk(literal, 0, topic, sink, 0);
@@ -125,7 +125,7 @@ public final class TopicTrie<V> {
                     walk(plus, 0, topic, sink, 0);
                 }
             }
-        } else if (below instanceof Node<V> only && (wildcards || !only.startsWithWildcard())) {
+        } else if (children instanceof Node<V> only && (wildcards || !only.startsWithWildcard())) {
             walk(only, 0, topic, sink, 0);
         }
     }
@@ -151,14 +151,14 @@ public final class TopicTrie<V> {
                 deliver(node, sink);
             }
             if (after >= 0) {
-                Below<V> below = node.below();
-                if (below instanceof Fork<V> fork) {
+                Children<V> children = node.children();
+                if (children instanceof Fork<V> fork) {
                     deliver(fork.many(), sink);
                     following =
                             after > topic.length() ? null : fork.find(topic, after, tree.hashKey());
                     plus = after > topic.length() ? null : fork.plus();
                 } else {
-                    following = (Node<V>) below;
+                    following = (Node<V>) children;
                 }
             }
             if (following == null) {

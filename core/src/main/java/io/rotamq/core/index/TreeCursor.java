@@ -139,14 +139,14 @@ final class TreeCursor<V> {
     }
 
     private void descend(Node<V> node, int filterPosition, int pathPosition) {
-        Below<V> below = node.below();
-        if (below instanceof Node<V> only) {
+        Children<V> children = node.children();
+        if (children instanceof Node<V> only) {
             push(only, filterPosition, pathPosition);
-        } else if (below instanceof Fork<V> fork && wantsAll(filterPosition)) {
+        } else if (children instanceof Fork<V> fork && wantsAll(filterPosition)) {
             push(fork.plus(), filterPosition, pathPosition);
             push(fork.many(), filterPosition, pathPosition);
             top = new Frame<>(fork.tables(), filterPosition, pathPosition, top);
-        } else if (below instanceof Fork<V> fork) {
+        } else if (children instanceof Fork<V> fork) {
             push(fork.find(filter, filterPosition, hashKey), filterPosition, pathPosition);
         }
     }

@@ -4,13 +4,14 @@ import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.durable.PageTransfer;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Sends the paged messages of sessions that have left this node to their owners, a page at a time.
  * A page stays on disk until the owner has committed it, and the owner recognises a repeated one by
  * its ordinals. Also remembers what the receiving side needs across sessions. Owned by a shard.
- * Internal.
  */
+@Internal
 public final class PageForwarding {
     private static final int MAXIMUM_IN_FLIGHT = 16;
 
@@ -72,11 +73,11 @@ public final class PageForwarding {
         return active == 0;
     }
 
-    /** Sends a run that belongs to no local session. */
-    public void start(RunRecord run) {
+    /** Sends a segment that belongs to no local session. */
+    public void start(SegmentRecord segment) {
         active++;
-        Forwarder forwarder = new Forwarder(run.owner());
-        forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(run));
+        Forwarder forwarder = new Forwarder(segment.owner());
+        forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(segment));
     }
 
     /** A batch has arrived, so other nodes are still sending. */
@@ -105,12 +106,12 @@ public final class PageForwarding {
     }
 
     private final class Forwarder implements PagedQueue.Host<Void> {
-        private final RunRecord.Owner owner;
+        private final SegmentRecord.Owner owner;
         private @Nullable PagedQueue<Void> queue;
         private Stage stage = Stage.IDLE;
         private long goneSince = Long.MAX_VALUE;
 
-        Forwarder(RunRecord.Owner owner) {
+        Forwarder(SegmentRecord.Owner owner) {
             this.owner = owner;
         }
 
@@ -119,8 +120,8 @@ public final class PageForwarding {
         }
 
         @Override
-        public void spill(Void entry, PageRun run) {
-            throw new IllegalStateException("a forwarded run has no tail");
+        public void spill(Void entry, QueueSegment segment) {
+            throw new IllegalStateException("a forwarded segment has no tail");
         }
 
         @Override
@@ -150,24 +151,24 @@ public final class PageForwarding {
         }
 
         @Override
-        public long wanted(PageRun run) {
+        public long wanted(QueueSegment segment) {
             return pager.budget().pageBytes();
         }
 
         @Override
-        public void read(PageRun run, List<PageRecord> page) {
+        public void read(QueueSegment segment, List<PageRecord> page) {
             stage = Stage.SENDING;
             Transport to = transport;
             if (to == null) {
                 pager.execute(() -> answered(page, Outcome.GONE));
                 return;
             }
-            SessionSnapshot batch = batch(run, page);
-            // After a crash, no page may be repeated for a run that the owner has closed.
+            SessionSnapshot batch = batch(segment, page);
+            // After a crash, no page may be repeated for a segment that the owner has closed.
             pager.journal().afterCommit(() -> to.send(batch, outcome -> answered(page, outcome)));
         }
 
-        private SessionSnapshot batch(PageRun run, List<PageRecord> page) {
+        private SessionSnapshot batch(QueueSegment segment, List<PageRecord> page) {
             List<MessageRecord> messages = new ArrayList<>();
             List<DeliveryRecord> deliveries = new ArrayList<>();
             for (PageRecord record : page) {
@@ -184,7 +185,7 @@ public final class PageForwarding {
                                 0));
             }
 
-            boolean announced = owner.type() == RunRecord.Type.MIGRATED;
+            boolean announced = owner.type() == SegmentRecord.Type.MIGRATED;
             return new SessionSnapshot(
                     new SessionRecord(
                             SessionSnapshot.SESSION,
@@ -203,7 +204,7 @@ public final class PageForwarding {
                                     ? PageTransfer.Type.BATCH
                                     : PageTransfer.Type.UNANNOUNCED_BATCH,
                             0,
-                            List.of(run.cursor())));
+                            List.of(segment.cursor())));
         }
 
         private void answered(List<PageRecord> page, Outcome outcome) {

@@ -2,7 +2,7 @@ package io.rotamq.core.paging;
 
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.PageRecord;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Store;
@@ -11,36 +11,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One read of the first messages of a run. Those that are missing or damaged are reported, counted
- * and skipped, so that the rest is delivered. Runs on the queue's shard, except for the store's
- * callbacks.
+ * One read of the first messages of a segment. Those that are missing or damaged are reported,
+ * counted and skipped, so that the rest is delivered. Runs on the queue's shard, except for the
+ * store's callbacks.
  */
 final class PageRead implements Store.Reading {
     private static final EventType UNREADABLE = EventType.warning("page_unreadable");
 
     private final PagedQueue<?> queue;
-    private final PageRun run;
+    private final QueueSegment segment;
     private final Pager pager;
     private long end;
 
-    PageRead(PagedQueue<?> queue, PageRun run) {
+    PageRead(PagedQueue<?> queue, QueueSegment segment) {
         this.queue = queue;
-        this.run = run;
+        this.segment = segment;
         this.pager = queue.pager;
     }
 
     /** False if the page is no longer wanted. */
     boolean start(Store store) {
         long wanted =
-                run.removed || run.isEmpty() || queue.host.isFrozen() ? 0 : queue.host.wanted(run);
+                segment.removed || segment.isEmpty() || queue.host.isFrozen()
+                        ? 0
+                        : queue.host.wanted(segment);
         if (wanted <= 0) {
-            run.reading = false;
+            segment.reading = false;
             return false;
         }
-        long span = run.failure == null ? wanted : Math.min(wanted, run.failure.span());
-        end = Math.min(run.endOffset, run.firstOffset + span);
-        byte[] from = PageRecord.key(run.id, run.firstOffset);
-        byte[] to = PageRecord.key(run.id, end);
+        long span = segment.failure == null ? wanted : Math.min(wanted, segment.failure.span());
+        end = Math.min(segment.endOffset, segment.firstOffset + span);
+        byte[] from = PageRecord.key(segment.id, segment.firstOffset);
+        byte[] to = PageRecord.key(segment.id, end);
         int most = pager.budget().residentMessages();
         // Only committed pages can be read. The wait also paces loading by the disk.
         pager.journal()
@@ -64,13 +66,13 @@ final class PageRead implements Store.Reading {
         pager.execute(
                 () -> {
                     // It still counts as reading, so that no read begins where this one did.
-                    if (!run.removed && !queue.host.isFrozen()) {
+                    if (!segment.removed && !queue.host.isFrozen()) {
                         outcome.run();
                         queue.schedule();
                     }
-                    run.reading = false;
-                    if (run.requestedAgain) {
-                        queue.request(run);
+                    segment.reading = false;
+                    if (segment.requestedAgain) {
+                        queue.request(segment);
                     }
                     pager.readFinished();
                 });
@@ -81,7 +83,7 @@ final class PageRead implements Store.Reading {
             fail(new Store.Failure(Store.Failure.Cause.CLOSED, "the store has failed"));
             return;
         }
-        run.failure = null;
+        segment.failure = null;
         if (entries.isEmpty()) {
             skipUnread("its messages are missing");
             return;
@@ -93,53 +95,54 @@ final class PageRead implements Store.Reading {
             }
         }
         if (!page.isEmpty()) {
-            queue.host.read(run, page);
+            queue.host.read(segment, page);
         }
     }
 
     /** False at a fault that follows readable messages: the next read begins with it. */
     private boolean add(List<PageRecord> page, Store.Entry entry) {
         PageRecord.Position at = PageRecord.Position.read(entry.key());
-        if (at.ordinal() != run.firstOrdinal + page.size()) {
+        if (at.ordinal() != segment.firstOrdinal + page.size()) {
             if (!page.isEmpty()) {
                 return false;
             }
             report("its messages are missing");
-            queue.skip(run, at.offset(), at.ordinal());
+            queue.skip(segment, at.offset(), at.ordinal());
         }
         try {
             return page.add(PageRecord.read(at, entry.value()));
         } catch (StoreException e) {
             if (page.isEmpty()) {
                 report("a message is damaged");
-                queue.skip(run, at.offset() + at.size(), at.ordinal() + 1);
+                queue.skip(segment, at.offset() + at.size(), at.ordinal() + 1);
             }
             return page.isEmpty();
         }
     }
 
     private void fail(Store.Failure cause) {
-        ReadFailure failure = run.failure == null ? new ReadFailure() : run.failure;
-        run.failure = failure;
+        ReadFailure failure = segment.failure == null ? new ReadFailure() : segment.failure;
+        segment.failure = failure;
         if (cause.cause() != Store.Failure.Cause.UNKNOWN || pager.journal().hasFailed()) {
             // The store is at fault, not the page, which a restart may find whole.
             failure.pause();
-        } else if (failure.failed(end - run.firstOffset, run.averageSize())) {
+        } else if (failure.failed(end - segment.firstOffset, segment.averageSize())) {
             skipUnread(cause.message());
         } else if (failure.isWaiting()) {
             report(cause.message() + "; trying again");
         }
     }
 
-    /** How many messages that loses shows at the next one that is read, or at the run's end. */
+    /** How many messages that loses shows at the next one that is read, or at the segment's end. */
     private void skipUnread(String why) {
         report(why);
-        queue.skip(run, end, end == run.endOffset ? run.endOrdinal : run.firstOrdinal);
+        queue.skip(
+                segment, end, end == segment.endOffset ? segment.endOrdinal : segment.firstOrdinal);
     }
 
     private void report(String why) {
-        RunRecord.Owner owner = queue.owner();
-        String field = owner.type() == RunRecord.Type.GROUP ? "group" : "client";
+        SegmentRecord.Owner owner = queue.owner();
+        String field = owner.type() == SegmentRecord.Type.GROUP ? "group" : "client";
         pager.meter().event(UNREADABLE, LogSubject.of(field, owner.name()), why);
     }
 }

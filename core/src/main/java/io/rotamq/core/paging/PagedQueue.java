@@ -2,12 +2,13 @@ package io.rotamq.core.paging;
 
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.PageRecord;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,15 +17,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a long queue that is behind its resident head: runs on disk, then a tail in memory. A
- * session or group has one only while it pages. Owned by their shard. Internal.
+ * The part of a long queue that is behind its resident head: segments on disk, then a tail in
+ * memory. A session or group has one only while it pages. Owned by their shard.
  *
  * <p>A message stays in the tail, with its ordinary records, until its publish is committed. Then
- * one batch appends it to the last run and deletes those records. Loading does the reverse, so the
- * head obeys the same rules as a queue that never paged.
+ * one batch appends it to the last segment and deletes those records. Loading does the reverse, so
+ * the head obeys the same rules as a queue that never paged.
  *
  * @param <T> the queue's entries
  */
+@Internal
 public final class PagedQueue<T> {
     final Pager pager;
     final Host<T> host;
@@ -32,11 +34,11 @@ public final class PagedQueue<T> {
     /** Whether the pager lists it for {@link #service}. */
     boolean scheduled;
 
-    private final RunRecord.Owner owner;
+    private final SegmentRecord.Owner owner;
     private final long boundary;
 
     /** By rank, except that new ones are added just before the last. */
-    private final List<PageRun> runs = new ArrayList<>(1);
+    private final List<QueueSegment> segments = new ArrayList<>(1);
 
     private final Deque<T> tail = new ArrayDeque<>(1);
     private long messages;
@@ -55,9 +57,10 @@ public final class PagedQueue<T> {
      */
     public interface Host<T> {
         /**
-         * {@linkplain PagedQueue#append Appends} a tail entry to the run, and deletes its records.
+         * {@linkplain PagedQueue#append Appends} a tail entry to the segment, and deletes its
+         * records.
          */
-        void spill(T entry, PageRun run);
+        void spill(T entry, QueueSegment segment);
 
         /** The stored message of a tail entry; null if it has none. */
         @Nullable StoredMessage stored(T entry);
@@ -72,7 +75,7 @@ public final class PagedQueue<T> {
             return false;
         }
 
-        /** Whether the runs must stay as they are. */
+        /** Whether the segments must stay as they are. */
         default boolean isFrozen() {
             return false;
         }
@@ -80,19 +83,19 @@ public final class PagedQueue<T> {
         /** Requests reads if the head is short, or ends paging if nothing is left on disk. */
         void refill();
 
-        /** How many bytes of the run to read, now that its turn has come; 0 for none. */
-        long wanted(PageRun run);
+        /** How many bytes of the segment to read, now that its turn has come; 0 for none. */
+        long wanted(QueueSegment segment);
 
         /**
-         * The first messages of the run, which stay there until they are {@linkplain
+         * The first messages of the segment, which stay there until they are {@linkplain
          * PagedQueue#remove removed}.
          */
-        void read(PageRun run, List<PageRecord> page);
+        void read(QueueSegment segment, List<PageRecord> page);
 
-        /** The runs have grown or shrunk by this much. */
+        /** The segments have grown or shrunk by this much. */
         default void resized(long messages, long bytes) {}
 
-        /** Counts messages that were removed from the runs unread. */
+        /** Counts messages that were removed from the segments unread. */
         void dropped(DropReason reason, long messages);
 
         /** Called once a second; false if {@link #refill} would have nothing to do. */
@@ -101,38 +104,39 @@ public final class PagedQueue<T> {
 
     /** Begins to page. */
     public static <T> PagedQueue<T> begin(
-            Pager pager, Host<T> host, RunRecord.Owner owner, long boundary) {
-        RunRecord last = pager.newRun(owner, RunRecord.LAST, boundary);
+            Pager pager, Host<T> host, SegmentRecord.Owner owner, long boundary) {
+        SegmentRecord last = pager.newSegment(owner, SegmentRecord.LAST, boundary);
         last.put(pager.journal().record());
         return restore(pager, host, List.of(last));
     }
 
-    /** Continues with stored runs. */
-    public static <T> PagedQueue<T> restore(Pager pager, Host<T> host, List<RunRecord> records) {
-        List<RunRecord> sorted =
+    /** Continues with stored segments. */
+    public static <T> PagedQueue<T> restore(
+            Pager pager, Host<T> host, List<SegmentRecord> records) {
+        List<SegmentRecord> sorted =
                 records.stream()
                         .sorted(
-                                Comparator.comparingLong(RunRecord::rank)
-                                        .thenComparingLong(RunRecord::id))
+                                Comparator.comparingLong(SegmentRecord::rank)
+                                        .thenComparingLong(SegmentRecord::id))
                         .toList();
         PagedQueue<T> queue = new PagedQueue<>(pager, host, sorted.getLast());
-        sorted.forEach(record -> queue.runs.add(queue.count(record)));
+        sorted.forEach(record -> queue.segments.add(queue.count(record)));
         queue.peakBytes = queue.bytes;
         pager.add(queue);
         return queue;
     }
 
-    private PagedQueue(Pager pager, Host<T> host, RunRecord last) {
+    private PagedQueue(Pager pager, Host<T> host, SegmentRecord last) {
         this.pager = pager;
         this.host = host;
         this.owner = last.owner();
         this.boundary = last.boundary();
     }
 
-    private PageRun count(RunRecord record) {
-        PageRun run = new PageRun(record);
-        resize(run.messages(), run.bytes());
-        return run;
+    private QueueSegment count(SegmentRecord record) {
+        QueueSegment segment = new QueueSegment(record);
+        resize(segment.messages(), segment.bytes());
+        return segment;
     }
 
     private void resize(long count, long size) {
@@ -143,11 +147,11 @@ public final class PagedQueue<T> {
         host.resized(count, size);
     }
 
-    RunRecord.Owner owner() {
+    SegmentRecord.Owner owner() {
         return owner;
     }
 
-    /** See {@link RunRecord#boundary}. */
+    /** See {@link SegmentRecord#boundary}. */
     public long boundary() {
         return boundary;
     }
@@ -163,13 +167,13 @@ public final class PagedQueue<T> {
     }
 
     /** Must not be changed. */
-    public List<PageRun> runs() {
-        return runs;
+    public List<QueueSegment> segments() {
+        return segments;
     }
 
-    /** The run that takes the tail. */
-    public PageRun last() {
-        return runs.getLast();
+    /** The segment that takes the tail. */
+    public QueueSegment last() {
+        return segments.getLast();
     }
 
     /** After adding to it, call {@link #schedule}. */
@@ -179,7 +183,8 @@ public final class PagedQueue<T> {
 
     /** Whether a message on disk may have arrived before {@code arrival}. */
     public boolean hasOlder(long arrival) {
-        return runs.stream().anyMatch(run -> !run.isEmpty() && run.firstArrival < arrival);
+        return segments.stream()
+                .anyMatch(segment -> !segment.isEmpty() && segment.firstArrival < arrival);
     }
 
     /** The bytes at which the whole queue counts as full. */
@@ -205,11 +210,11 @@ public final class PagedQueue<T> {
         granted = Long.MAX_VALUE;
     }
 
-    /** Adds an empty run that is read before the last. */
-    public PageRun addRun(long rank, long source, long expected) {
-        RunRecord fresh = pager.newRun(owner, rank, boundary);
-        return addRun(
-                new RunRecord(
+    /** Adds an empty segment that is read before the last. */
+    public QueueSegment addSegment(long rank, long source, long expected) {
+        SegmentRecord fresh = pager.newSegment(owner, rank, boundary);
+        return addSegment(
+                new SegmentRecord(
                         fresh.id(),
                         owner,
                         rank,
@@ -220,107 +225,111 @@ public final class PagedQueue<T> {
                         fresh.extent()));
     }
 
-    PageRun addRun(RunRecord record) {
-        PageRun run = count(record);
-        runs.add(runs.size() - 1, run);
-        save(run);
-        return run;
+    QueueSegment addSegment(SegmentRecord record) {
+        QueueSegment segment = count(record);
+        segments.add(segments.size() - 1, segment);
+        save(segment);
+        return segment;
     }
 
-    /** Changes {@link RunRecord#source} and {@link RunRecord#expected}. */
-    public void source(PageRun run, long source, long expected) {
-        run.source = source;
-        run.expected = expected;
-        save(run);
+    /** Changes {@link SegmentRecord#source} and {@link SegmentRecord#expected}. */
+    public void source(QueueSegment segment, long source, long expected) {
+        segment.source = source;
+        segment.expected = expected;
+        save(segment);
     }
 
-    /** Sets {@link RunRecord.Extent#inherited}, until the run's messages are gone. */
-    public void inherit(PageRun run) {
-        if (!run.inherited && (!run.isEmpty() || run.source != 0)) {
-            run.inherited = true;
-            save(run);
+    /** Sets {@link SegmentRecord.Extent#inherited}, until the segment's messages are gone. */
+    public void inherit(QueueSegment segment) {
+        if (!segment.inherited && (!segment.isEmpty() || segment.source != 0)) {
+            segment.inherited = true;
+            save(segment);
         }
     }
 
-    /** Deletes a run, with any messages that it has. */
-    public void removeRun(PageRun run) {
-        runs.remove(run);
-        run.record(owner, boundary).delete(pager.journal().record());
-        forget(run);
+    /** Deletes a segment, with any messages that it has. */
+    public void removeSegment(QueueSegment segment) {
+        segments.remove(segment);
+        segment.record(owner, boundary).delete(pager.journal().record());
+        forget(segment);
     }
 
-    private void forget(PageRun run) {
-        run.removed = true;
-        resize(-run.messages(), -run.bytes());
+    private void forget(QueueSegment segment) {
+        segment.removed = true;
+        resize(-segment.messages(), -segment.bytes());
     }
 
-    /** Writes a message to a run. Call {@link #saveChanges} before the journal is flushed. */
-    public void append(PageRun run, Message message, DeliveryRecord.@Nullable Options options) {
+    /** Writes a message to a segment. Call {@link #saveChanges} before the journal is flushed. */
+    public void append(
+            QueueSegment segment, Message message, DeliveryRecord.@Nullable Options options) {
         PageRecord.Position position =
-                new PageRecord.Position(run.id, run.endOffset, run.endOrdinal, message.size());
+                new PageRecord.Position(
+                        segment.id, segment.endOffset, segment.endOrdinal, message.size());
         new PageRecord(position, message.content(pager.clock()), message.identity(), options)
                 .put(pager.journal().record());
-        run.lastArrival = Math.max(run.lastArrival, message.arrival());
-        run.firstArrival = run.isEmpty() ? message.arrival() : run.firstArrival;
-        run.endOffset += position.size();
-        run.endOrdinal++;
-        run.changed = true;
+        segment.lastArrival = Math.max(segment.lastArrival, message.arrival());
+        segment.firstArrival = segment.isEmpty() ? message.arrival() : segment.firstArrival;
+        segment.endOffset += position.size();
+        segment.endOrdinal++;
+        segment.changed = true;
         resize(1, position.size());
         pager.meter().count(Counter.PAGED_OUT);
     }
 
-    /** Deletes the first messages of a run, as they were read. */
-    public void remove(PageRun run, List<PageRecord> first) {
+    /** Deletes the first messages of a segment, as they were read. */
+    public void remove(QueueSegment segment, List<PageRecord> first) {
         if (first.isEmpty()) {
             return;
         }
-        assert first.getFirst().position().ordinal() == run.firstOrdinal
+        assert first.getFirst().position().ordinal() == segment.firstOrdinal
                 : "the page is out of date";
         first.forEach(record -> record.position().delete(pager.journal().record()));
         PageRecord.Position end = first.getLast().position();
-        run.firstArrival = first.getLast().content().arrival();
-        advance(run, end.offset() + end.size(), end.ordinal() + 1);
+        segment.firstArrival = first.getLast().content().arrival();
+        advance(segment, end.offset() + end.size(), end.ordinal() + 1);
         pager.meter().add(Counter.PAGED_IN, first.size());
     }
 
     /** Gives up what precedes that position; {@code ordinal} stays if it is unknown. */
-    void skip(PageRun run, long offset, long ordinal) {
-        long lost = ordinal - run.firstOrdinal;
+    void skip(QueueSegment segment, long offset, long ordinal) {
+        long lost = ordinal - segment.firstOrdinal;
         pager.journal()
                 .record()
                 .deleteRange(
-                        Store.Kind.LOG, PageRecord.key(run.id, 0), PageRecord.key(run.id, offset));
-        advance(run, offset, ordinal);
+                        Store.Kind.LOG,
+                        PageRecord.key(segment.id, 0),
+                        PageRecord.key(segment.id, offset));
+        advance(segment, offset, ordinal);
         host.dropped(DropReason.UNREADABLE, lost);
     }
 
-    private void advance(PageRun run, long offset, long ordinal) {
-        resize(run.firstOrdinal - ordinal, run.firstOffset - offset);
-        run.firstOffset = offset;
-        run.firstOrdinal = ordinal;
-        run.inherited &= !run.isEmpty() || run.source != 0;
-        save(run);
+    private void advance(QueueSegment segment, long offset, long ordinal) {
+        resize(segment.firstOrdinal - ordinal, segment.firstOffset - offset);
+        segment.firstOffset = offset;
+        segment.firstOrdinal = ordinal;
+        segment.inherited &= !segment.isEmpty() || segment.source != 0;
+        save(segment);
     }
 
-    /** Writes the run's record if messages were appended since it was written last. */
-    public void saveChanges(PageRun run) {
-        if (run.changed) {
-            save(run);
+    /** Writes the segment's record if messages were appended since it was written last. */
+    public void saveChanges(QueueSegment segment) {
+        if (segment.changed) {
+            save(segment);
         }
     }
 
-    private void save(PageRun run) {
-        run.changed = false;
-        run.record(owner, boundary).put(pager.journal().record());
+    private void save(QueueSegment segment) {
+        segment.changed = false;
+        segment.record(owner, boundary).put(pager.journal().record());
     }
 
-    /** Asks for a call of {@link Host#read}, unless the run is empty. */
-    public void request(PageRun run) {
-        ReadFailure failure = run.failure;
-        run.requestedAgain = run.reading;
-        if (!run.reading && !run.isEmpty() && (failure == null || !failure.isWaiting())) {
-            run.reading = true;
-            pager.read(new PageRead(this, run));
+    /** Asks for a call of {@link Host#read}, unless the segment is empty. */
+    public void request(QueueSegment segment) {
+        ReadFailure failure = segment.failure;
+        segment.requestedAgain = segment.reading;
+        if (!segment.reading && !segment.isEmpty() && (failure == null || !failure.isWaiting())) {
+            segment.reading = true;
+            pager.read(new PageRead(this, segment));
         }
     }
 
@@ -369,9 +378,9 @@ public final class PagedQueue<T> {
             return;
         }
         boolean due = host.tick() || !tail.isEmpty() || messages == 0;
-        for (PageRun run : runs) {
-            if (run.failure != null) {
-                run.failure.resume();
+        for (QueueSegment segment : segments) {
+            if (segment.failure != null) {
+                segment.failure.resume();
                 due = true;
             }
         }
@@ -394,17 +403,19 @@ public final class PagedQueue<T> {
     }
 
     /**
-     * Ends paging here, and has the runs sent to the session's owner. The caller keeps the tail.
+     * Ends paging here, and has the segments sent to the session's owner. The caller keeps the
+     * tail.
      */
-    public void forward(RunRecord.Type type) {
+    public void forward(SegmentRecord.Type type) {
         pager.forward(release(), type, pager.journal()::record);
     }
 
-    private List<RunRecord> release() {
+    private List<SegmentRecord> release() {
         closed = true;
         pager.remove(this);
-        List<RunRecord> records = runs.stream().map(run -> run.record(owner, boundary)).toList();
-        runs.forEach(this::forget);
+        List<SegmentRecord> records =
+                segments.stream().map(segment -> segment.record(owner, boundary)).toList();
+        segments.forEach(this::forget);
         return records;
     }
 }

@@ -4,7 +4,7 @@ import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.PageRecord;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Clock;
@@ -12,6 +12,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -24,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the writes and reads of one shard's paged queues, so that neither holds much memory
- * however many queues there are. Owned by the shard. Internal.
+ * however many queues there are. Owned by the shard.
  */
+@Internal
 public final class Pager {
     private static final int MAXIMUM_READS = 16;
 
@@ -121,23 +123,26 @@ public final class Pager {
                 content, content.publish(), new Publisher(content.publisher()), identity, clock());
     }
 
-    /** A rank before those of all earlier runs. */
+    /** A rank before those of all earlier segments. */
     long newestFirst() {
         return -ids.next();
     }
 
-    RunRecord newRun(RunRecord.Owner owner, long rank, long boundary) {
+    SegmentRecord newSegment(SegmentRecord.Owner owner, long rank, long boundary) {
         long id = ids.next();
         long token = (context.salt() * GOLDEN_RATIO + id) << 1 | 1;
-        return new RunRecord(id, owner, rank, boundary, 0, 0, token, RunRecord.Extent.EMPTY);
+        return new SegmentRecord(
+                id, owner, rank, boundary, 0, 0, token, SegmentRecord.Extent.EMPTY);
     }
 
-    /** Has a session's runs sent to its owner on another node, and records that. */
-    public void forward(List<RunRecord> runs, RunRecord.Type type, Supplier<Batch> batch) {
-        for (RunRecord run : runs) {
-            RunRecord next = run.withOwner(new RunRecord.Owner(type, run.owner().name(), 0));
-            if (run.extent().messages() == 0) {
-                run.delete(batch.get());
+    /** Has a session's segments sent to its owner on another node, and records that. */
+    public void forward(
+            List<SegmentRecord> segments, SegmentRecord.Type type, Supplier<Batch> batch) {
+        for (SegmentRecord segment : segments) {
+            SegmentRecord next =
+                    segment.withOwner(new SegmentRecord.Owner(type, segment.owner().name(), 0));
+            if (segment.extent().messages() == 0) {
+                segment.delete(batch.get());
             } else {
                 next.put(batch.get());
                 forwarding.start(next);

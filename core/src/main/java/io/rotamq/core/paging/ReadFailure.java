@@ -2,7 +2,7 @@ package io.rotamq.core.paging;
 
 /**
  * Narrows a failing read down to the messages that cannot be read, and decides when to give them
- * up. Owned by the run's shard.
+ * up. Owned by the segment's shard.
  */
 final class ReadFailure {
     /** One attempt a second: time for a disk to recover, or a replica to be repaired. */

@@ -6,7 +6,7 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
@@ -45,8 +45,8 @@ public final class BacklogRecovery {
     private final Map<Group, List<BacklogEntry>> backlogs = new LinkedHashMap<>();
     private final List<Orphan> orphans = new ArrayList<>();
 
-    /** The runs of the groups that do not have them yet. */
-    private final Map<SubscriptionFilter, List<RunRecord>> paged = new LinkedHashMap<>();
+    /** The segments of the groups that do not have them yet. */
+    private final Map<SubscriptionFilter, List<SegmentRecord>> paged = new LinkedHashMap<>();
 
     private final Set<ForwardKey> inDoubt = new HashSet<>();
     private long deadline = Long.MAX_VALUE;
@@ -99,8 +99,8 @@ public final class BacklogRecovery {
         }
     }
 
-    void restorePages(String group, List<RunRecord> runs) {
-        paged.put(Objects.requireNonNull(SubscriptionFilter.parse(group)), runs);
+    void restorePages(String group, List<SegmentRecord> segments) {
+        paged.put(Objects.requireNonNull(SubscriptionFilter.parse(group)), segments);
     }
 
     private void restoreForward(ReplicatedNodes nodes, ForwardKey key, BacklogEntry entry) {
@@ -195,7 +195,10 @@ public final class BacklogRecovery {
     }
 
     private void post(
-            Group group, List<BacklogEntry> messages, List<RunRecord> runs, boolean starting) {
+            Group group,
+            List<BacklogEntry> messages,
+            List<SegmentRecord> segments,
+            boolean starting) {
         messages.sort(Comparator.comparingLong(next -> next.message().arrival()));
         for (BacklogEntry entry : messages) {
             group.addPending(entry.message());
@@ -206,7 +209,9 @@ public final class BacklogRecovery {
                 group,
                 owner -> {
                     List<BacklogEntry> head =
-                            runs.isEmpty() ? messages : owner.restorePages(group, runs, messages);
+                            segments.isEmpty()
+                                    ? messages
+                                    : owner.restorePages(group, segments, messages);
                     if (appends && !head.isEmpty()) {
                         head.forEach(next -> owner.enqueue(group, next.message(), next.ref()));
                     } else {
@@ -217,17 +222,17 @@ public final class BacklogRecovery {
 
     private void dropPages() {
         paged.forEach(
-                (group, runs) ->
-                        runs.forEach(
-                                run -> {
-                                    run.delete(
+                (group, segments) ->
+                        segments.forEach(
+                                segment -> {
+                                    segment.delete(
                                             Objects.requireNonNull(loop.storage().messageStore())
                                                     .journal()
                                                     .record());
                                     loop.meter()
                                             .drop(
                                                     DropReason.GROUP_ENDED,
-                                                    run.extent().messages(),
+                                                    segment.extent().messages(),
                                                     LogSubject.of("group", group.toString()),
                                                     null);
                                 }));

@@ -1,6 +1,6 @@
 package io.rotamq.core.recovery;
 
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.session.Session;
 import java.util.ArrayList;
@@ -10,12 +10,12 @@ import java.util.Map;
 
 /** Gives the summaries of paged messages back to their queues; no page is read. */
 final class PageRecovery {
-    private final Map<RunRecord.Owner, List<RunRecord>> queues = new LinkedHashMap<>();
+    private final Map<SegmentRecord.Owner, List<SegmentRecord>> queues = new LinkedHashMap<>();
     private long lastArrival;
 
-    void add(RunRecord run) {
-        queues.computeIfAbsent(run.owner(), _ -> new ArrayList<>(1)).add(run);
-        lastArrival = Math.max(lastArrival, run.extent().lastArrival());
+    void add(SegmentRecord segment) {
+        queues.computeIfAbsent(segment.owner(), _ -> new ArrayList<>(1)).add(segment);
+        lastArrival = Math.max(lastArrival, segment.extent().lastArrival());
     }
 
     /** The highest arrival number of a paged message; 0 without any. */
@@ -26,26 +26,28 @@ final class PageRecovery {
     /** Call after restoring the sessions, and before their deliveries. */
     void restore(SessionRecovery sessions, BacklogRecovery backlogs, Batch repairs) {
         queues.forEach(
-                (owner, runs) -> {
+                (owner, segments) -> {
                     switch (owner.type()) {
-                        case GROUP -> backlogs.restorePages(owner.name(), runs);
-                        case SESSION -> restoreSession(sessions, runs, repairs);
+                        case GROUP -> backlogs.restorePages(owner.name(), segments);
+                        case SESSION -> restoreSession(sessions, segments, repairs);
                         case MIGRATED, STALE ->
-                                runs.forEach(sessions.pagerOf(owner.name()).forwarding()::start);
+                                segments.forEach(
+                                        sessions.pagerOf(owner.name()).forwarding()::start);
                     }
                 });
     }
 
     private static void restoreSession(
-            SessionRecovery sessions, List<RunRecord> runs, Batch repairs) {
-        RunRecord.Owner owner = runs.getFirst().owner();
+            SessionRecovery sessions, List<SegmentRecord> segments, Batch repairs) {
+        SegmentRecord.Owner owner = segments.getFirst().owner();
         Session session = sessions.find(owner.session());
         if (session != null) {
-            session.restorer().restorePages(runs);
+            session.restorer().restorePages(segments);
         } else if (sessions.wasTransferred(owner.session())) {
-            sessions.pagerOf(owner.name()).forward(runs, RunRecord.Type.STALE, () -> repairs);
+            sessions.pagerOf(owner.name())
+                    .forward(segments, SegmentRecord.Type.STALE, () -> repairs);
         } else {
-            runs.forEach(run -> run.delete(repairs));
+            segments.forEach(segment -> segment.delete(repairs));
         }
     }
 }

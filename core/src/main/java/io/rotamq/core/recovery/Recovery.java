@@ -4,7 +4,7 @@ import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StartCountRecord;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
@@ -78,8 +78,8 @@ public final class Recovery {
         store.forEach(
                 Kind.BACKLOG,
                 (key, value) -> {
-                    if (RunRecord.isKey(key)) {
-                        pages.add(RunRecord.read(key, value));
+                    if (SegmentRecord.isKey(key)) {
+                        pages.add(SegmentRecord.read(key, value));
                     } else {
                         backlogs.restore(BacklogRecord.read(key, value), messages, repairs);
                     }

@@ -4,12 +4,12 @@ import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.durable.PageTransfer;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.paging.PageRun;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
+import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
@@ -27,16 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pages the plain messages of a session's {@link SendQueue}. Expiry, revocation and the overflow
- * policy are applied to paged messages as they are read. After a migration, the runs that other
+ * policy are applied to paged messages as they are read. After a migration, the segments that other
  * nodes still send come before the session's own. Owned by the session's shard.
  */
 final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
-    /** How long a run waits for a node that sends nothing; a replicated one may need adopting. */
+    /**
+     * How long a segment waits for a node that sends nothing; a replicated one may need adopting.
+     */
     private static final long WAIT_MILLIS = 15_000;
 
     private static final long REPLICATED_WAIT_MILLIS = 120_000;
 
-    /** How long such a node may still complete its run. Until then the session keeps paging. */
+    /** How long such a node may still complete its segment. Until then the session keeps paging. */
     private static final long GIVE_UP_MILLIS = 24 * 3_600_000;
 
     /** Messages with the same expiry interval can be queued slightly out of order. */
@@ -55,7 +57,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
 
-    /** The latest deadline on disk. Of stored runs, only the first message is known. */
+    /** The latest deadline on disk. Of stored segments, only the first message is known. */
     private long latestDeadline;
 
     /** When a paged message first expires behind one that does not. */
@@ -66,11 +68,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     private long waitingSince;
 
-    /** Whether later messages pass the runs that other nodes have not finished. */
+    /** Whether later messages pass the segments that other nodes have not finished. */
     private boolean overdue;
 
-    /** Continues with stored runs, or begins to page if there are none. */
-    SessionPages(Session session, List<RunRecord> runs) {
+    /** Continues with stored segments, or begins to page if there are none. */
+    SessionPages(Session session, List<SegmentRecord> segments) {
         this.session = session;
         this.state = session.state();
         this.store = Objects.requireNonNull(session.port.messageStore());
@@ -78,16 +80,16 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
         this.waitingSince = pager.clock().millis();
         this.paged =
-                runs.isEmpty()
+                segments.isEmpty()
                         ? PagedQueue.begin(
                                 pager,
                                 this,
-                                new RunRecord.Owner(
-                                        RunRecord.Type.SESSION,
+                                new SegmentRecord.Owner(
+                                        SegmentRecord.Type.SESSION,
                                         session.clientId(),
                                         session.storeId()),
                                 state.writer.lastSequence())
-                        : PagedQueue.restore(pager, this, runs);
+                        : PagedQueue.restore(pager, this, segments);
         state.writer.skipSequences(paged.boundary());
     }
 
@@ -105,19 +107,19 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         denied = topics;
         dueAt = 0;
         if (loginChanged) {
-            paged.runs().forEach(paged::inherit);
+            paged.segments().forEach(paged::inherit);
         }
         paged.schedule();
     }
 
     @Override
-    public void spill(QueuedDelivery entry, PageRun run) {
-        append(run, entry.message(), SessionRecordWriter.options(entry.grant(), false));
+    public void spill(QueuedDelivery entry, QueueSegment segment) {
+        append(segment, entry.message(), SessionRecordWriter.options(entry.grant(), false));
         state.queue.release(entry);
         store.dropPaged(Objects.requireNonNull(entry.ref()));
     }
 
-    private void append(PageRun run, Message message, DeliveryRecord.Options options) {
+    private void append(QueueSegment segment, Message message, DeliveryRecord.Options options) {
         long deadline = deadline(message);
         if (paged.messages() == 0) {
             dueAt = deadline;
@@ -127,7 +129,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             hiddenExpiryAt = Math.min(hiddenExpiryAt, deadline);
         }
         latestDeadline = Math.max(latestDeadline, deadline);
-        paged.append(run, message, options);
+        paged.append(segment, message, options);
     }
 
     @Override
@@ -144,13 +146,15 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 : pager.budget().minimumQuota(limits.maximumQueuedBytes());
     }
 
-    /** Otherwise the tail could be sent only by giving up the runs that other nodes still hold. */
+    /**
+     * Otherwise the tail could be sent only by giving up the segments that other nodes still hold.
+     */
     @Override
     public boolean needsOverdraft() {
-        return paged.runs().size() > 1;
+        return paged.segments().size() > 1;
     }
 
-    /** Every snapshot of a migrating session must announce the same runs. */
+    /** Every snapshot of a migrating session must announce the same segments. */
     @Override
     public boolean isFrozen() {
         return state.record().migrationState() != MigrationState.LOCAL;
@@ -158,13 +162,13 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public void refill() {
-        for (int i = paged.runs().size() - 2; i >= 0; i--) {
-            PageRun run = paged.runs().get(i);
-            if (run.isEmpty() && run.source() == 0) {
-                paged.removeRun(run);
+        for (int i = paged.segments().size() - 2; i >= 0; i--) {
+            QueueSegment segment = paged.segments().get(i);
+            if (segment.isEmpty() && segment.source() == 0) {
+                paged.removeSegment(segment);
             }
         }
-        boolean drained = paged.runs().size() == 1 && first().isEmpty();
+        boolean drained = paged.segments().size() == 1 && first().isEmpty();
         if (drained
                 && (paged.tail().isEmpty()
                         || !pager.canPage(false)
@@ -175,10 +179,10 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         }
     }
 
-    private PageRun first() {
-        for (PageRun run : paged.runs()) {
-            if (!overdue || !run.isEmpty()) {
-                return run;
+    private QueueSegment first() {
+        for (QueueSegment segment : paged.segments()) {
+            if (!overdue || !segment.isEmpty()) {
+                return segment;
             }
         }
         return paged.last();
@@ -195,7 +199,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     @Override
-    public long wanted(PageRun run) {
+    public long wanted(QueueSegment segment) {
         long page = pager.budget().pageBytes();
         if (isHeadShort() || hidesExpired()) {
             // A read returns at least one message.
@@ -203,7 +207,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         }
         // Usually little has to be dropped, so a whole page is read only if that was wrong.
         boolean due = pager.clock().millis() >= dueAt;
-        return due || excess(0, 0) ? (dropping ? page : Math.min(page, 2 * run.averageSize())) : 0;
+        return due || excess(0, 0)
+                ? (dropping ? page : Math.min(page, 2 * segment.averageSize()))
+                : 0;
     }
 
     /** While memory is short, a client must take one page before the next is read. */
@@ -252,7 +258,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     @Override
-    public void read(PageRun run, List<PageRecord> page) {
+    public void read(QueueSegment segment, List<PageRecord> page) {
         boolean loads = isHeadShort() || hidesExpired();
         long now = pager.clock().millis();
         int taken = 0;
@@ -260,7 +266,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         dueAt = now;
         for (PageRecord record : page) {
             Message message = pager.message(record);
-            DropReason reason = dropReason(run, message, now);
+            DropReason reason = dropReason(segment, message, now);
             if (reason == null && !loads && excess(taken, bytes)) {
                 reason = DropReason.QUEUE_FULL;
             }
@@ -277,13 +283,13 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             bytes += record.position().size();
         }
         dropping = !loads && taken == page.size();
-        paged.remove(run, page.subList(0, taken));
+        paged.remove(segment, page.subList(0, taken));
         session.outbox.schedulePurgeIfNeeded();
         session.outbox.sendQueued();
     }
 
-    private @Nullable DropReason dropReason(PageRun run, Message message, long now) {
-        if (denied.test(message.topic(), run.isInherited())) {
+    private @Nullable DropReason dropReason(QueueSegment segment, Message message, long now) {
+        if (denied.test(message.topic(), segment.isInherited())) {
             return DropReason.NOT_AUTHORIZED;
         }
         if (message.isExpired(now)) {
@@ -328,66 +334,70 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     // ---- migration
 
     /**
-     * Announces the runs that the next owner must await; null if there are none.
+     * Announces the segments that the next owner must await; null if there are none.
      *
      * @param deliveries the number in the snapshot, which ends with the tail
      */
     @Nullable PageTransfer manifest(int deliveries) {
-        List<PageTransfer.Cursor> runs = new ArrayList<>();
-        for (PageRun run : paged.runs()) {
-            if (!run.isEmpty()) {
-                runs.add(run.cursor());
+        List<PageTransfer.Cursor> segments = new ArrayList<>();
+        for (QueueSegment segment : paged.segments()) {
+            if (!segment.isEmpty()) {
+                segments.add(segment.cursor());
             }
-            if (run.source() != 0) {
-                runs.add(new PageTransfer.Cursor(run.source(), run.expected(), run.isInherited()));
+            if (segment.source() != 0) {
+                segments.add(
+                        new PageTransfer.Cursor(
+                                segment.source(), segment.expected(), segment.isInherited()));
             }
         }
-        return runs.isEmpty()
+        return segments.isEmpty()
                 ? null
                 : new PageTransfer(
-                        PageTransfer.Type.MANIFEST, deliveries - paged.tail().size(), runs);
+                        PageTransfer.Type.MANIFEST, deliveries - paged.tail().size(), segments);
     }
 
-    /** Holds everything that is queued from now on behind the announced runs. */
+    /** Holds everything that is queued from now on behind the announced segments. */
     void await(PageTransfer manifest) {
-        for (PageTransfer.Cursor run : manifest.runs()) {
-            PageRun awaited = paged.addRun(0, run.token(), run.ordinal());
-            if (run.inherited()) {
+        for (PageTransfer.Cursor segment : manifest.segments()) {
+            QueueSegment awaited = paged.addSegment(0, segment.token(), segment.ordinal());
+            if (segment.inherited()) {
                 paged.inherit(awaited);
             }
         }
     }
 
     /** The session continues on another node, to which its pages follow. */
-    void forward(RunRecord.Type type) {
+    void forward(SegmentRecord.Type type) {
         paged.forward(type);
         state.queue.endPaging();
     }
 
-    /** Appends another node's page, without what is repeated; false if no run awaits it. */
+    /** Appends another node's page, without what is repeated; false if no segment awaits it. */
     boolean receive(
             PageTransfer.Cursor from,
             List<DeliveryRecord> deliveries,
             Map<Long, Message> messages) {
-        PageRun run =
-                paged.runs().stream()
+        QueueSegment segment =
+                paged.segments().stream()
                         .filter(each -> each.source() == from.token())
                         .findFirst()
                         .orElse(null);
-        if (run == null) {
+        if (segment == null) {
             return false;
         }
         long ordinal = from.ordinal();
         for (DeliveryRecord delivery : deliveries) {
-            if (ordinal++ >= run.expected()) {
+            if (ordinal++ >= segment.expected()) {
                 append(
-                        run,
+                        segment,
                         Objects.requireNonNull(messages.get(delivery.message())),
                         delivery.options());
             }
         }
         paged.source(
-                run, deliveries.isEmpty() ? 0 : run.source(), Math.max(ordinal, run.expected()));
+                segment,
+                deliveries.isEmpty() ? 0 : segment.source(),
+                Math.max(ordinal, segment.expected()));
         overdue = false;
         paged.grantAll();
         session.outbox.limits.grantAll();
@@ -398,10 +408,10 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     @Override
     public boolean tick() {
         long now = pager.clock().millis();
-        if (paged.runs().size() > 1) {
+        if (paged.segments().size() > 1) {
             checkSenders(now);
         }
-        return paged.runs().size() > 1
+        return paged.segments().size() > 1
                 || now >= Math.min(dueAt, hiddenExpiryAt)
                 || session.isOnline()
                 || excess(0, 0);
@@ -422,9 +432,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         } else if (!isFrozen()
                 && (now - waitingSince >= GIVE_UP_MILLIS
                         || (!paged.tail().isEmpty() && !paged.canSpill()))) {
-            paged.runs().stream()
-                    .filter(run -> run.source() != 0)
-                    .forEach(run -> paged.source(run, 0, 0));
+            paged.segments().stream()
+                    .filter(segment -> segment.source() != 0)
+                    .forEach(segment -> paged.source(segment, 0, 0));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.ReplayRecord;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.durable.SubscriptionRecord;
@@ -54,8 +54,8 @@ public final class SessionRestorer {
     }
 
     /** Restores the paged part of the queue; call before restoring deliveries. */
-    public void restorePages(List<RunRecord> runs) {
-        state.queue.beginPaging(new SessionPages(session, runs));
+    public void restorePages(List<SegmentRecord> segments) {
+        state.queue.beginPaging(new SessionPages(session, segments));
     }
 
     /** Adds a subscription of a migration snapshot, with a new generation of this node. */

@@ -3,7 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.Receipts;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
@@ -192,13 +192,13 @@ public final class SessionTransfer {
 
     /** The other node has the snapshot; later group messages return to their groups. */
     public void snapshotAccepted() {
-        forwardPages(RunRecord.Type.MIGRATED);
+        forwardPages(SegmentRecord.Type.MIGRATED);
         deliveries.snapshotAccepted();
         freeze();
         outbox.unfinished().returnShared();
     }
 
-    private void forwardPages(RunRecord.Type type) {
+    private void forwardPages(SegmentRecord.Type type) {
         SessionPages pages = state.queue.pages();
         if (pages != null) {
             pages.forward(type);
@@ -213,7 +213,7 @@ public final class SessionTransfer {
     /** Removes the queued plain messages, for the node that owns the client's session now. */
     public SessionSnapshot takeQueued(Clock clock, MigrationState migrationState) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        forwardPages(RunRecord.Type.STALE);
+        forwardPages(SegmentRecord.Type.STALE);
         deliveries.movePlainTo(builder);
         return builder.messagesOnly(migrationState);
     }
@@ -314,7 +314,7 @@ public final class SessionTransfer {
             PageTransfer transfer,
             Clock clock,
             LongSupplier arrivalNumbers) {
-        PageTransfer.Cursor from = transfer.runs().getFirst();
+        PageTransfer.Cursor from = transfer.segments().getFirst();
         MessageStore store = port.messageStore();
         SessionPages pages = state.queue.pages();
         if (store != null) {

@@ -140,7 +140,7 @@ final class BacklogLimiter {
     void releaseIfDrained(Group group, BacklogQueue queue) {
         BacklogPages pages = group.backlog.pages;
         if (pages != null) {
-            pages.dequeued(queue);
+            pages.loader.dequeued(queue);
         }
         Backpressure backpressure = queue.backpressure;
         if (backpressure != null && queue.size() <= lowWater(group)) {

@@ -149,6 +149,6 @@ public final class ClusterKeyLocks {
 
     /** Whether handed-over messages are being paged, so that only they can be dispatched. */
     public boolean isPagingHandOver(Group group) {
-        return group.backlog.pages != null && group.backlog.pages.isTakingOver();
+        return group.backlog.pages != null && group.backlog.pages.takeover.isActive();
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -141,10 +141,11 @@ public final class GroupOwner {
     public void takeOver(Group group, BacklogEntry entry) {
         BacklogPages pages = currentBacklog(group).pages;
         boolean paged =
-                (pages != null && pages.isTakingOver()) || (entry.ref() != null && mustPage(group));
+                (pages != null && pages.takeover.isActive())
+                        || (entry.ref() != null && mustPage(group));
         if (paged && !group.hasEnded()) {
             meter.count(Counter.SHARED_REDISPATCHED);
-            pagesOf(group).takeOver(entry);
+            pagesOf(group).takeover.add(entry);
             afterGrowth(group);
         } else {
             requeue(group, List.of(entry));
@@ -158,8 +159,8 @@ public final class GroupOwner {
      * @return those that precede the pages, which the caller must queue in the same task
      */
     public List<BacklogEntry> restorePages(
-            Group group, List<RunRecord> runs, List<BacklogEntry> entries) {
-        long boundary = runs.stream().mapToLong(RunRecord::boundary).max().orElseThrow();
+            Group group, List<SegmentRecord> segments, List<BacklogEntry> entries) {
+        long boundary = segments.stream().mapToLong(SegmentRecord::boundary).max().orElseThrow();
         Map<Boolean, List<BacklogEntry>> parts =
                 entries.stream()
                         .collect(
@@ -168,15 +169,17 @@ public final class GroupOwner {
         List<BacklogEntry> tail = parts.getOrDefault(true, List.of());
         Backlog backlog = currentBacklog(group);
         if (backlog.pages == null) {
-            BacklogPages pages = new BacklogPages(this, group, Objects.requireNonNull(store), runs);
+            BacklogPages pages =
+                    new BacklogPages(this, group, Objects.requireNonNull(store), segments);
             backlog.pages = pages;
-            parts.getOrDefault(false, List.of()).forEach(pages::notePublisher);
+            parts.getOrDefault(false, List.of()).forEach(pages.loader::notePublisher);
             tail.forEach(pages::add);
-            // In a cluster, messages may have been published before the group's runs were placed.
+            // In a cluster, messages may have been published before the group's segments were
+            // placed.
             backlog.removeFresh(entry -> BacklogPages.isBehind(entry, boundary))
                     .forEach(pages::add);
         } else {
-            backlog.pages.addOlder(runs, tail);
+            backlog.pages.addOlder(segments, tail);
         }
         list(group);
         return parts.getOrDefault(false, List.of());
@@ -213,7 +216,7 @@ public final class GroupOwner {
                 list(group);
                 continue;
             }
-            if (backlog.pages != null && backlog.pages.deferRefused(entry)) {
+            if (backlog.pages != null && backlog.pages.takeover.deferRefused(entry)) {
                 continue;
             }
             backlog.returned(entry);

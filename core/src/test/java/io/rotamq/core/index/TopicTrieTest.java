@@ -233,15 +233,15 @@ class TopicTrieTest {
             add("devices/again");
             remove("devices/again");
         }
-        Fork<String> fork = forkBelow(trie.tree.root());
+        Fork<String> fork = forkOf(trie.tree.root());
         assertThat(fork.tables()).hasSize(1);
         assertThat(fork.tables()[0].slots()).filteredOn(slot -> slot != null).hasSize(901);
     }
 
-    private static <V> Fork<V> forkBelow(Node<V> node) {
-        return switch (node.below()) {
+    private static <V> Fork<V> forkOf(Node<V> node) {
+        return switch (node.children()) {
             case Fork<V> fork -> fork;
-            case Node<V> only -> forkBelow(only);
+            case Node<V> only -> forkOf(only);
             case null -> throw new AssertionError("no fork");
         };
     }

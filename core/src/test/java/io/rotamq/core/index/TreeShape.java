@@ -16,7 +16,7 @@ record TreeShape(int nodes, int values, int slots) {
      * Counts a tree, and fails if it has a node, a table or a slot without a reason to be there.
      */
     static <V> TreeShape of(LevelTree<V> tree) {
-        Deque<Node<V>> waiting = new ArrayDeque<>(below(tree.root()));
+        Deque<Node<V>> waiting = new ArrayDeque<>(children(tree.root()));
         int nodes = 0;
         int values = 0;
         int slots = slots(tree.root());
@@ -27,9 +27,11 @@ record TreeShape(int nodes, int values, int slots) {
             if (node.value() != null) {
                 values++;
             } else {
-                assertThat(node.below()).as("below a node without value").isInstanceOf(Fork.class);
+                assertThat(node.children())
+                        .as("below a node without value")
+                        .isInstanceOf(Fork.class);
             }
-            waiting.addAll(below(node));
+            waiting.addAll(children(node));
         }
         assertThat(tree.size()).isEqualTo(values);
         return new TreeShape(nodes, values, slots);
@@ -37,7 +39,7 @@ record TreeShape(int nodes, int values, int slots) {
 
     private static <V> int slots(Node<V> node) {
         int slots = 0;
-        if (node.below() instanceof Fork<V> fork) {
+        if (node.children() instanceof Fork<V> fork) {
             for (Table<V> table : new LinkedHashSet<>(List.of(fork.tables()))) {
                 slots += table.slots().length;
             }
@@ -45,15 +47,15 @@ record TreeShape(int nodes, int values, int slots) {
         return slots;
     }
 
-    private static <V> List<Node<V>> below(Node<V> node) {
-        return switch (node.below()) {
+    private static <V> List<Node<V>> children(Node<V> node) {
+        return switch (node.children()) {
             case null -> List.of();
             case Node<V> only -> List.of(only);
-            case Fork<V> fork -> below(fork);
+            case Fork<V> fork -> children(fork);
         };
     }
 
-    private static <V> List<Node<V>> below(Fork<V> fork) {
+    private static <V> List<Node<V>> children(Fork<V> fork) {
         List<Node<V>> nodes = new ArrayList<>();
         Set<Table<V>> tables = new LinkedHashSet<>(List.of(fork.tables()));
         tables.forEach(table -> nodes.addAll(literals(table)));

@@ -1,14 +1,16 @@
 package io.rotamq.core.paging;
 
 import io.rotamq.core.durable.PageTransfer;
-import io.rotamq.core.durable.RunRecord;
+import io.rotamq.core.durable.SegmentRecord;
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A sequence of one queue's messages on disk: appended at its end, and removed from its start. Its
- * {@link RunRecord} describes the fields. Owned by the queue's shard. Internal.
+ * {@link SegmentRecord} describes the fields. Owned by the queue's shard.
  */
-public final class PageRun {
+@Internal
+public final class QueueSegment {
     final long id;
     long rank;
     final long token;
@@ -23,7 +25,9 @@ public final class PageRun {
     long expected;
     boolean inherited;
 
-    /** The ordering key of all its messages, or their {@link KeyRuns.Owner}, if that is known. */
+    /**
+     * The ordering key of all its messages, or their {@link SegmentOrder.Owner}, if that is known.
+     */
     @Nullable Object key;
 
     /** Whether a read is queued or in progress. */
@@ -40,8 +44,8 @@ public final class PageRun {
     /** Null unless its latest read failed. */
     @Nullable ReadFailure failure;
 
-    PageRun(RunRecord record) {
-        RunRecord.Extent extent = record.extent();
+    QueueSegment(SegmentRecord record) {
+        SegmentRecord.Extent extent = record.extent();
         this.id = record.id();
         this.rank = record.rank();
         this.token = record.token();
@@ -56,8 +60,8 @@ public final class PageRun {
         this.inherited = extent.inherited();
     }
 
-    RunRecord record(RunRecord.Owner owner, long boundary) {
-        return new RunRecord(
+    SegmentRecord record(SegmentRecord.Owner owner, long boundary) {
+        return new SegmentRecord(
                 id,
                 owner,
                 rank,
@@ -65,7 +69,7 @@ public final class PageRun {
                 source,
                 expected,
                 token,
-                new RunRecord.Extent(
+                new SegmentRecord.Extent(
                         firstOffset,
                         endOffset,
                         firstOrdinal,
@@ -108,7 +112,7 @@ public final class PageRun {
         return inherited;
     }
 
-    /** Null for a run of mixed keys. */
+    /** Null for a segment of mixed keys. */
     public @Nullable Object key() {
         return key;
     }

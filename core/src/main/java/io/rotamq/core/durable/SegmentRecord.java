@@ -2,20 +2,22 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.mqtt.Internal;
 
 /**
- * The summary of a run: a sequence of one queue's messages on disk. It is all that recovery reads
- * of them. Stored as a backlog record of a later format, so that a release without paging refuses
- * the store instead of ignoring the messages. Internal.
+ * The summary of a segment: a sequence of one queue's messages on disk. It is all that recovery
+ * reads of them. Stored as a backlog record of a later format, so that a release without paging
+ * refuses the store instead of ignoring the messages.
  *
- * @param rank orders the runs of a queue; the one with {@link #LAST} takes new messages
+ * @param rank orders the segments of a queue; the one with {@link #LAST} takes new messages
  * @param boundary tells the queue's other records that precede its pages from those that follow
- * @param source in a group's run, the key rule that selected its messages; in a session's, the
- *     token of the other node's run that still fills it; otherwise 0
- * @param expected the next ordinal of that other node's run
- * @param token names the run to other nodes
+ * @param source in a group's segment, the key rule that selected its messages; in a session's, the
+ *     token of the other node's segment that still fills it; otherwise 0
+ * @param expected the next ordinal of that other node's segment
+ * @param token names the segment to other nodes
  */
-public record RunRecord(
+@Internal
+public record SegmentRecord(
         long id,
         Owner owner,
         long rank,
@@ -39,7 +41,7 @@ public record RunRecord(
     }
 
     /**
-     * The queue of a run.
+     * The queue of a segment.
      *
      * @param name the group as {@code $share/...}, or the client identifier
      * @param session the session's id; otherwise 0
@@ -67,8 +69,8 @@ public record RunRecord(
         }
     }
 
-    public RunRecord withOwner(Owner next) {
-        return new RunRecord(id, next, rank, boundary, source, expected, token, extent);
+    public SegmentRecord withOwner(Owner next) {
+        return new SegmentRecord(id, next, rank, boundary, source, expected, token, extent);
     }
 
     @SuppressWarnings("EnumOrdinal") // its order is part of the format
@@ -101,7 +103,7 @@ public record RunRecord(
         return key.length == 1 + Long.BYTES && key[0] == 0;
     }
 
-    public static RunRecord read(byte[] key, byte[] value) {
+    public static SegmentRecord read(byte[] key, byte[] value) {
         RecordReader name = RecordReader.key(Kind.BACKLOG, key);
         name.u8();
         RecordReader in = RecordReader.value(Kind.BACKLOG, value, VERSION);
@@ -109,8 +111,8 @@ public record RunRecord(
         if (type >= Type.values().length) {
             throw in.damaged();
         }
-        RunRecord record =
-                new RunRecord(
+        SegmentRecord record =
+                new SegmentRecord(
                         name.u64(),
                         new Owner(Type.values()[type], in.text(), in.varint()),
                         in.varint(),

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * of the tree finds the present message. Once the message is removed it is empty for good. Written
  * under the lock of the tree.
  */
-final class Held<M> {
+final class RetainedEntry<M> {
     private volatile @Nullable M message;
 
-    Held(M message) {
+    RetainedEntry(M message) {
         this.message = message;
     }
 

@@ -1,0 +1,258 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.durable.SegmentRecord;
+import io.rotamq.core.strategy.Candidate;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.mqtt.Internal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders the segments of a group's backlog. An ordering key or a member whose messages would fill
+ * the resident window gets a segment of its own, so that the others pass it. A key's messages are
+ * in this order: resident, in its own segment, in its owner's segment, in the shared segments from
+ * the newest to the oldest, in the last segment. The segments' ranks store that order.
+ *
+ * <p>When keys change owners, and after a restart, the owners' segments become shared ones, whose
+ * messages are distributed again as they are read. Owned by the group's owner shard.
+ */
+@Internal
+public final class SegmentOrder {
+    /** The source of the segment that holds messages handed over by other nodes. */
+    private static final long HANDED_OVER = 1;
+
+    /** Before all other ranks, including those of segments that are created later. */
+    private static final long KEY_RANK = Long.MIN_VALUE;
+
+    private final PagedQueue<?> queue;
+    private final Map<Object, QueueSegment> byKey = new LinkedHashMap<>();
+    private final Map<Owner, QueueSegment> byOwner = new LinkedHashMap<>();
+
+    /** In the order of reading. A recovered segment of one key is here until its key is known. */
+    private final List<QueueSegment> shared = new ArrayList<>();
+
+    private @Nullable QueueSegment handedOver;
+
+    /** Follows that segment, with local messages that the previous owner did not accept. */
+    private @Nullable QueueSegment refused;
+
+    /** Identifies how keys are derived; 0 if there are none. */
+    private long rule;
+
+    /** Selects the messages of the owners' segments; null if no hash assigns keys to members. */
+    private Rendezvous.@Nullable Owners owners;
+
+    /**
+     * The {@linkplain QueueSegment#key key} of a segment with all keys of one member.
+     *
+     * @param member null for the keys that no member accepts
+     */
+    public record Owner(@Nullable Candidate member) {}
+
+    public SegmentOrder(PagedQueue<?> queue, long rule) {
+        this.queue = queue;
+        this.rule = rule;
+        for (QueueSegment segment : queue.segments().subList(0, queue.segments().size() - 1)) {
+            shared.add(segment);
+            if (segment.source == HANDED_OVER) {
+                handedOver = segment;
+            } else if (segment.source != rule && segment.source != 0) {
+                share(segment);
+            }
+        }
+    }
+
+    /** Whether messages have different ordering keys. */
+    public boolean hasKeys() {
+        return rule != 0;
+    }
+
+    /** Segments that were selected in another way are read before anything else on disk. */
+    public void follow(long nextRule, Rendezvous.@Nullable Owners next) {
+        if (nextRule != rule) {
+            dissolve();
+            rule = nextRule;
+        } else if (owners == null || next == null || !owners.hasSameMembers(next)) {
+            dissolveOwners();
+        }
+        owners = next;
+    }
+
+    private void dissolveOwners() {
+        for (QueueSegment segment : byOwner.values()) {
+            segment.key = null;
+            shared.addFirst(segment);
+        }
+        byOwner.clear();
+    }
+
+    private void dissolve() {
+        dissolveOwners();
+        byKey.values().forEach(shared::addFirst);
+        byKey.clear();
+        for (QueueSegment segment : shared) {
+            segment.key = null;
+            if (segment.source != HANDED_OVER && segment.source != 0) {
+                share(segment);
+            }
+        }
+    }
+
+    /** Stores a key's segment as the newest shared one. */
+    private void share(QueueSegment segment) {
+        segment.rank = queue.pager.newestFirst();
+        queue.source(segment, 0, 0);
+    }
+
+    /**
+     * The segment of mixed keys that is to be read next.
+     *
+     * @param awaitsHandOver whether more may be handed over, which later segments must not overtake
+     */
+    public QueueSegment next(boolean awaitsHandOver) {
+        for (QueueSegment segment : shared) {
+            if (!segment.isEmpty() || (awaitsHandOver && segment.equals(handedOver))) {
+                return segment;
+            }
+        }
+        return queue.last();
+    }
+
+    /** The segments of single keys; must not be changed. */
+    public Collection<QueueSegment> ofKeys() {
+        return byKey.values();
+    }
+
+    public @Nullable QueueSegment find(Object key) {
+        return byKey.get(key);
+    }
+
+    /** The segments of owners; must not be changed. */
+    public Collection<QueueSegment> ofOwners() {
+        return byOwner.values();
+    }
+
+    public boolean hasOwners() {
+        return owners != null;
+    }
+
+    /** Null unless it {@link #hasOwners}. */
+    public @Nullable Owner ownerOf(Message message) {
+        return owners == null ? null : new Owner(owners.of(message));
+    }
+
+    public @Nullable QueueSegment ofOwner(@Nullable Owner owner) {
+        return byOwner.get(owner);
+    }
+
+    /** Begins an owner's segment. */
+    public QueueSegment createFor(Owner owner) {
+        QueueSegment segment = queue.addSegment(queue.pager.newestFirst(), 0, 0);
+        segment.key = owner;
+        byOwner.put(owner, segment);
+        return segment;
+    }
+
+    /**
+     * Tells the key of a segment's first message, which identifies a recovered segment of one key.
+     */
+    public void firstKey(QueueSegment segment, Object key) {
+        if (hasKeys() && segment.source == rule && segment.key == null && !byKey.containsKey(key)) {
+            shared.remove(segment);
+            assign(segment, key);
+        }
+    }
+
+    /** Begins a key's own segment. */
+    public QueueSegment create(Object key) {
+        QueueSegment segment = queue.addSegment(KEY_RANK, rule, 0);
+        assign(segment, key);
+        return segment;
+    }
+
+    private void assign(QueueSegment segment, Object key) {
+        segment.key = key;
+        byKey.put(key, segment);
+    }
+
+    /** Begins a segment that is read before all others. */
+    public QueueSegment createFirst() {
+        dissolve();
+        shared.addFirst(queue.addSegment(queue.pager.newestFirst(), 0, 0));
+        return shared.getFirst();
+    }
+
+    /**
+     * Adds stored segments that are older than everything here; returns a new segment that follows
+     * them.
+     */
+    public QueueSegment addOlder(List<SegmentRecord> records) {
+        QueueSegment last = createFirst();
+        for (SegmentRecord each :
+                records.stream()
+                        .sorted(Comparator.comparingLong(SegmentRecord::rank).reversed())
+                        .toList()) {
+            shared.addFirst(
+                    queue.addSegment(
+                            new SegmentRecord(
+                                    each.id(),
+                                    each.owner(),
+                                    queue.pager.newestFirst(),
+                                    0,
+                                    0,
+                                    0,
+                                    each.token(),
+                                    each.extent())));
+        }
+        return last;
+    }
+
+    /** Null until {@link #createHandedOver}. */
+    public @Nullable QueueSegment handedOver() {
+        return handedOver;
+    }
+
+    /** Begins the segment for handed-over messages, which stays even when it is empty. */
+    public QueueSegment createHandedOver() {
+        QueueSegment segment = createFirst();
+        queue.source(segment, HANDED_OVER, 0);
+        handedOver = segment;
+        return segment;
+    }
+
+    /** The segment that directly follows the handed-over messages; created if necessary. */
+    public QueueSegment afterHandedOver() {
+        if (refused == null || refused.removed) {
+            QueueSegment before = Objects.requireNonNull(handedOver);
+            // Of two segments with the same rank, the older is restored first.
+            refused = queue.addSegment(before.rank, 0, 0);
+            shared.add(shared.indexOf(before) + 1, refused);
+        }
+        return refused;
+    }
+
+    /** Deletes the segment if it is empty and nothing more is appended to it. */
+    public void removeIfDrained(QueueSegment segment) {
+        if (!segment.isEmpty()
+                || segment.removed
+                || segment.equals(handedOver)
+                || segment.equals(queue.last())) {
+            return;
+        }
+        if (segment.key == null) {
+            shared.remove(segment);
+        } else if (segment.key instanceof Owner owner) {
+            byOwner.remove(owner);
+        } else {
+            byKey.remove(segment.key);
+        }
+        queue.removeSegment(segment);
+    }
+}
