@@ -1,6 +1,5 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.RateStatus;
@@ -23,57 +22,38 @@ import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
-import io.rotamq.mqtt.Pingreq;
-import io.rotamq.mqtt.Pingresp;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Puback;
-import io.rotamq.mqtt.Pubcomp;
-import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.Pubrec;
-import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.mqtt.Subscribe;
-import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.Will;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one connection: awaiting CONNECT, awaiting its session, connected, closed.
- * It passes each packet to its handler. Owned by the shard whose loop has the socket.
+ * Owned by the shard whose loop has the socket.
  */
 public final class ClientConnection implements AttachedClient {
-    private static final String SECOND_CONNECT = "a second CONNECT on the same connection";
-    private static final String NOT_FOR_SERVERS = "a packet that only servers send";
-    private static final String NO_AUTHENTICATION = "AUTH without an authentication method";
-
     private final Connection transport;
     private final EventLoop loop;
     private final Connections connections;
     private final SessionLifecycle sessions;
     private final ConnectHandler connects;
-    private final SubscribeHandler subscribes;
     private final ConnectionTimer timer;
-    private final ReadControl reads;
+    private final InboundQueue inbound;
 
     /** Set while a session is attached. */
     private @Nullable ConnectionState state;
 
-    /** Created with the first publish. */
-    private @Nullable PublishHandler publishes;
-
-    /** Packets received while the CONNACK or an authorization is pending; else null. */
-    private @Nullable Deque<Packet> buffered;
+    /** Set from then on. */
+    private @Nullable PacketHandler packets;
 
     private DisconnectReason closeReason = DisconnectReason.TCP_CLOSED;
 
@@ -86,16 +66,14 @@ public final class ClientConnection implements AttachedClient {
             EventLoop loop,
             Connections connections,
             SessionLifecycle sessions,
-            ConnectHandler connects,
-            SubscribeHandler subscribes) {
+            ConnectHandler connects) {
         this.transport = transport;
         this.loop = loop;
         this.connections = connections;
         this.sessions = sessions;
         this.connects = connects;
-        this.subscribes = subscribes;
         this.timer = new ConnectionTimer(loop);
-        this.reads = new ReadControl(transport, timer);
+        this.inbound = new InboundQueue(this, loop, new ReadControl(transport, timer));
     }
 
     public void receive(Packet packet) {
@@ -103,15 +81,8 @@ public final class ClientConnection implements AttachedClient {
             return;
         }
         timer.received();
-        if (buffered != null) {
-            buffered.add(packet);
-        } else if (state != null) {
-            Deque<AccessRequest> unanswered = state.access.unanswered(packet);
-            if (unanswered == null) {
-                receive(packet, state);
-            } else {
-                authorizeFirst(packet, state, unanswered);
-            }
+        if (state != null || inbound.isHolding()) {
+            inbound.receive(packet);
         } else if (packet instanceof Connect connect) {
             connects.connect(connect, this);
         } else {
@@ -120,7 +91,7 @@ public final class ClientConnection implements AttachedClient {
     }
 
     public void receivePuback(int packetId) {
-        if (closed || buffered != null || state == null) {
+        if (closed || inbound.isHolding() || state == null) {
             receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         } else {
             timer.received();
@@ -148,71 +119,9 @@ public final class ClientConnection implements AttachedClient {
         }
     }
 
-    /** Holds the packet, and those behind it, until the authorization service has answered. */
-    private void authorizeFirst(
-            Packet packet, ConnectionState peer, Deque<AccessRequest> requests) {
-        Runnable proceed =
-                () -> {
-                    if (!closed) {
-                        Deque<Packet> later = stopBuffering();
-                        receive(packet, peer);
-                        receiveAll(later);
-                    }
-                };
-        bufferInput();
-        // A SUBSCRIBE drains the mailbox, so it must not run inside it.
-        peer.access.ask(
-                requests,
-                () -> !closed,
-                packet instanceof Subscribe ? () -> loop.schedule(loop.now(), proceed) : proceed);
-    }
-
-    private void receive(Packet packet, ConnectionState peer) {
-        switch (packet) {
-            case Publish publish -> {
-                boolean settled = publishes(peer).receive(publish);
-                if (!settled && !closed) {
-                    reads.count(publish);
-                }
-            }
-            case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
-            case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
-            case Pubrel pubrel -> publishes(peer).release(pubrel);
-            case Pubcomp pubcomp -> AckHandler.pubcomp(peer.session(), pubcomp.packetId());
-            case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, this);
-            case Unsubscribe unsubscribe -> subscribes.unsubscribe(unsubscribe, peer, this);
-            case Pingreq _ -> transport.send(Pingresp.INSTANCE);
-            case Disconnect disconnect -> receiveDisconnect(disconnect, peer);
-            case Connect _ -> violation(ReasonCode.PROTOCOL_ERROR, SECOND_CONNECT);
-            case Auth _ -> violation(ReasonCode.PROTOCOL_ERROR, NO_AUTHENTICATION);
-            default -> violation(ReasonCode.PROTOCOL_ERROR, NOT_FOR_SERVERS);
-        }
-    }
-
-    private PublishHandler publishes(ConnectionState peer) {
-        if (publishes == null) {
-            publishes = connections.publishHandler(this, peer);
-        }
-        return publishes;
-    }
-
-    private void receiveDisconnect(Disconnect disconnect, ConnectionState peer) {
-        long expiry = disconnect.sessionExpiry();
-        if (expiry > 0 && peer.requestedExpiry == 0) {
-            violation(
-                    ReasonCode.PROTOCOL_ERROR,
-                    "the session expiry interval was 0 in CONNECT and cannot be raised");
-            return;
-        }
-        if (expiry >= 0) {
-            peer.session()
-                    .state()
-                    .expiry(Math.min(expiry, loop.settings().sessions().maximumExpiry()));
-        }
-        if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
-            peer.will = null;
-        }
-        closeReason = DisconnectReason.ofClient(disconnect.reasonCode());
+    /** The client has sent DISCONNECT. */
+    void disconnected(ReasonCode reasonCode) {
+        closeReason = DisconnectReason.ofClient(reasonCode);
         close();
     }
 
@@ -243,8 +152,8 @@ public final class ClientConnection implements AttachedClient {
         removed = true;
         closed = true;
         detach(false);
-        if (publishes != null) {
-            publishes.closed();
+        if (packets != null) {
+            packets.closed();
         }
         connections.remove(this);
     }
@@ -263,23 +172,7 @@ public final class ClientConnection implements AttachedClient {
 
     /** Holds back further packets until {@link #accept}. */
     void bufferInput() {
-        if (buffered == null) {
-            buffered = new ArrayDeque<>();
-            reads.pause(ReadControl.BUFFERING);
-        }
-    }
-
-    private @Nullable Deque<Packet> stopBuffering() {
-        Deque<Packet> packets = buffered;
-        buffered = null;
-        reads.resume(ReadControl.BUFFERING);
-        return packets;
-    }
-
-    private void receiveAll(@Nullable Deque<Packet> packets) {
-        while (packets != null && !packets.isEmpty()) {
-            receive(packets.remove());
-        }
+        inbound.hold();
     }
 
     /** From now on the session sees this connection's end. */
@@ -288,7 +181,8 @@ public final class ClientConnection implements AttachedClient {
                 new ConnectionState(connect, entry, identity, connections.access(identity));
         timer.cancel();
         state = opened;
-        reads.limit(loop, identity, opened.access.rateLimit());
+        packets = connections.packetHandler(this, opened);
+        inbound.attach(packets, opened);
         AccessToken token = opened.identity.token();
         if (token != null) {
             timer.startTokenExpiry(
@@ -312,14 +206,14 @@ public final class ClientConnection implements AttachedClient {
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
     void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
-        Deque<Packet> packets = stopBuffering();
+        inbound.stopWaiting();
         accepted = true;
         transport.send(connack);
         session.attach(transport, limits);
         if (keepAliveSeconds > 0 && !closed) {
             timer.startKeepAlive(keepAliveSeconds * 1_500L, this::keepAliveExpired);
         }
-        receiveAll(packets);
+        inbound.release();
     }
 
     private void keepAliveExpired() {
@@ -373,16 +267,16 @@ public final class ClientConnection implements AttachedClient {
 
     /** Back-pressure. */
     void pauseReading() {
-        reads.pause(ReadControl.BACKPRESSURE);
+        inbound.applyBackpressure();
     }
 
     /** True if the client is no longer throttled. */
     public boolean backpressureReleased(Backpressure backpressure) {
-        return publishes == null || publishes.backpressureReleased(backpressure);
+        return packets == null || packets.backpressureReleased(backpressure);
     }
 
     void resumeReading() {
-        reads.resume(ReadControl.BACKPRESSURE);
+        inbound.releaseBackpressure();
     }
 
     @Override
@@ -431,13 +325,13 @@ public final class ClientConnection implements AttachedClient {
     public void accessChanged() {
         if (state != null) {
             state.access.expireIfReloaded();
-            reads.limit(loop, state.identity, state.access.rateLimit());
+            inbound.updateLimit(state);
         }
     }
 
     @Override
     public @Nullable RateStatus rateStatus() {
-        return reads.rateStatus();
+        return inbound.rateStatus();
     }
 
     @Override
@@ -473,7 +367,7 @@ public final class ClientConnection implements AttachedClient {
 
     private void detach(boolean takenOver) {
         timer.cancel();
-        reads.close();
+        inbound.close();
         ConnectionState peer = state;
         state = null;
         if (peer != null) {

@@ -43,12 +43,15 @@ public final class Connections {
 
     /** Takes a new connection, which has a limited time for its CONNECT. */
     public ClientConnection accept(Connection transport) {
-        ClientConnection client =
-                new ClientConnection(transport, loop, this, sessions, connects, subscribes);
+        ClientConnection client = new ClientConnection(transport, loop, this, sessions, connects);
         open.add(client);
         loop.meter().count(Counter.CONNECTIONS_OPENED);
         client.startConnectTimeout(() -> connects.timedOut(client));
         return client;
+    }
+
+    PacketHandler packetHandler(ClientConnection client, ConnectionState state) {
+        return new PacketHandler(client, state, loop, this, subscribes);
     }
 
     PublishHandler publishHandler(ClientConnection client, ConnectionState state) {

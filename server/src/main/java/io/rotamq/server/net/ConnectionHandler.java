@@ -6,37 +6,30 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.core.Client;
 import io.rotamq.core.Shard;
-import io.rotamq.core.port.Authenticator;
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.tuning.ReadCoalescer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The inbound half of a connection: passes packets from the channel to the core's {@link Client}.
  * It is last in the pipeline, so it sees plain MQTT on every transport.
  *
- * <p>Runs on the channel's loop. Only {@link #moveTo} changes the loop, before any packet after
- * CONNECT is processed.
+ * <p>Runs on the channel's loop. Only {@link PendingConnect} changes the loop, before any packet
+ * after CONNECT is processed.
  */
-final class ConnectionHandler extends ChannelInboundHandlerAdapter
-        implements InboundMemory.Evictable {
-    /** A reason to pause reading, like the next four: the core applies backpressure. */
+final class ConnectionHandler extends ChannelInboundHandlerAdapter {
+    /** A reason to pause reading, like the next three: the core applies backpressure. */
     static final int BY_CORE = 1;
 
     /** The peer does not read its output. */
@@ -45,24 +38,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     /** The mailbox of another shard is full. */
     static final int CONGESTED = 4;
 
-    /** The connection is moving to another loop. */
-    private static final int MOVING = 8;
-
-    /** The {@link ConnectPrecheck} is running. */
-    private static final int PRECHECKING = 16;
-
-    /** How long a peer that half-closed after its CONNECT may wait for the password check. */
-    private static final long HALF_CLOSED_GRACE_MILLIS = 1_000;
-
-    private static final EventType TLS_FAILED = EventType.warning("tls_handshake_failed");
-
-    /** Pipeline event: a layer below MQTT rejects the peer. */
-    record Rejection(EventType type, String reason) {}
+    /** The CONNECT is being checked, or the connection is moving to another loop. */
+    static final int CONNECT_PENDING = 8;
 
     private final Channel channel;
     private final OutboundBuffer outbound;
     private final MqttConnection connection;
     private final PacketReader reader;
+    private final PendingConnect pendingConnect;
+    private final PartialPacketEviction eviction;
     private final ReadCoalescer.Activity activity = new ReadCoalescer.Activity();
     private ShardLoop loop;
     private @Nullable Client client;
@@ -72,17 +56,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     private boolean decoding;
     private boolean closing;
     private boolean inputEnded;
-
-    /** Whether the {@link ConnectPrecheck} has been called. */
-    private boolean precheckStarted;
-
-    /** Volatile, because a timer of the first loop reads it after the connection has moved. */
-    private volatile boolean prechecking;
-
-    /**
-     * The ticket in {@link InboundMemory} while a large partial packet is buffered; otherwise 0.
-     */
-    private long memoryTicket;
 
     /**
      * @param plainTcp whether the pipeline has neither TLS nor WebSocket
@@ -100,6 +73,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
                         channel.alloc(), limits.decoder(), loop.topics(), loop.inboundMemory());
         this.outbound = new OutboundBuffer(channel, plainTcp);
         this.connection = new MqttConnection(this, channel, outbound, listener, limits);
+        this.pendingConnect = new PendingConnect(this, channel, connection, reader);
+        this.eviction = new PartialPacketEviction(this, reader);
     }
 
     /** Records that output is written in this turn. */
@@ -161,41 +136,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             decoding = false;
             shard.endBatch();
         }
-        trackPartialPacket();
+        eviction.track();
         applyPauses();
     }
 
-    private void trackPartialPacket() {
-        InboundMemory memory = loop.inboundMemory();
-        if (reader.isHolding()) {
-            memoryTicket = memoryTicket == 0 ? memory.register(this) : memoryTicket;
-            memory.evictIfOverLimit();
-        } else if (memoryTicket != 0) {
-            memory.unregister(memoryTicket);
-            memoryTicket = 0;
-        }
-    }
-
-    @Override
-    public void evict() {
-        loop.executor().execute(this::dropPartialPacket);
-    }
-
-    /** Closes a connection whose partial packet was evicted because memory is short. */
-    private void dropPartialPacket() {
-        if (reader.isHolding() && !closing) {
-            refuse(
-                    new MqttException(
-                            ReasonCode.QUOTA_EXCEEDED,
-                            "the rest of a packet took too long while memory is short"));
-            closing = true;
-            reader.release();
-        }
-        trackPartialPacket();
-        loop.inboundMemory().evictionDone();
-    }
-
-    private void refuse(MqttException bad) {
+    void refuse(MqttException bad) {
         Client current = client;
         if (current != null) {
             current.failed(bad);
@@ -217,38 +162,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
             connection.countReceived(publish);
         }
         Client current = client;
-        if (current != null && !(packet instanceof Connect connect && startsPrecheck(connect))) {
+        if (current != null
+                && !(packet instanceof Connect connect && pendingConnect.holds(connect))) {
             current.receive(packet);
-        }
-    }
-
-    private boolean startsPrecheck(Connect connect) {
-        if (precheckStarted) {
-            return false;
-        }
-        precheckStarted = true;
-        boolean begun =
-                loop.precheck()
-                        .begin(
-                                connect,
-                                connection::info,
-                                channel::isActive,
-                                login -> loop.executor().execute(() -> endPrecheck(login)));
-        if (begun) {
-            prechecking = true;
-            pause(PRECHECKING);
-        }
-        return begun;
-    }
-
-    /** Passes the buffered CONNECT to the core. */
-    private void endPrecheck(Authenticator.@Nullable Result login) {
-        connection.loggedIn(login);
-        prechecking = false;
-        pauses &= ~PRECHECKING;
-        if (!closing) {
-            reader.rewind(loop.topics());
-            proceed();
         }
     }
 
@@ -259,7 +175,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
 
     /** Whether the CONNECT must stay buffered, to be decoded again. */
     boolean repeatsConnect() {
-        return (pauses & (MOVING | PRECHECKING)) != 0;
+        return isPaused(CONNECT_PENDING);
     }
 
     /** Whether the connection is closing, so that further input is dropped. */
@@ -319,23 +235,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
      */
     private void endOfInput() {
         inputEnded = true;
-        if (prechecking && !reader.hasBytesAfterConnect()) {
-            var _ =
-                    loop.executor()
-                            .schedule(
-                                    this::abandonPrecheck,
-                                    HALF_CLOSED_GRACE_MILLIS,
-                                    TimeUnit.MILLISECONDS);
-        }
+        pendingConnect.inputEnded();
         if (!decoding) {
             applyPauses();
-        }
-    }
-
-    /** A client that gave up looks half-closed; closing it spares the queued password hash. */
-    private void abandonPrecheck() {
-        if (prechecking) {
-            closeBroken();
         }
     }
 
@@ -346,21 +248,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         } else if (event instanceof SslHandshakeCompletionEvent handshake
                 && !handshake.isSuccess()) {
             loop.counters().failedHandshakes.increment();
-            if (!(handshake.cause() instanceof ClosedChannelException)) { // a TCP health probe
-                // Netty would dump the plaintext, which may be a CONNECT with a password.
-                log(
-                        TLS_FAILED,
-                        handshake.cause() instanceof NotSslRecordException
-                                ? "the client does not use TLS"
-                                : handshake.cause().getMessage());
-            }
-        } else if (event instanceof Rejection(var type, var reason)) {
-            log(type, reason);
+            log(Rejection.ofHandshake(handshake.cause()));
+        } else if (event instanceof Rejection rejection) {
+            log(rejection);
         }
     }
 
-    private void log(EventType type, @Nullable String reason) {
-        loop.shard().meter().event(type, new Identity("", null, connection.info()), reason);
+    private void log(@Nullable Rejection rejection) {
+        if (rejection != null) {
+            Identity peer = new Identity("", null, connection.info());
+            loop.shard().meter().event(rejection.type(), peer, rejection.reason());
+        }
     }
 
     /** A reply cannot be encoded for the client, which would wait for it for ever. */
@@ -397,7 +295,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
     public void channelInactive(ChannelHandlerContext context) {
         closing = true;
         reader.close();
-        trackPartialPacket();
+        eviction.track();
         outbound.release();
         loop.closed(connection);
         Client current = client;
@@ -436,37 +334,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter
         closeBroken();
     }
 
-    /**
-     * Moves the connection to the loop that owns its session. Meanwhile the CONNECT and the bytes
-     * after it stay buffered in the {@link PacketReader}.
-     */
+    /** Continues on the loop that the precheck of the CONNECT was begun on. */
+    void prechecked() {
+        pauses &= ~CONNECT_PENDING;
+        if (!closing) {
+            reader.rewind(loop.topics());
+            proceed();
+        }
+    }
+
+    /** Leaves this loop for the one that owns the session. */
     void moveTo(ShardLoop target, Connect connect) {
         if (!decoding) {
             throw new IllegalStateException("a connection moves only while it receives CONNECT");
         }
-        ShardLoop source = loop;
-        source.counters().moves.increment();
-        pauses |= MOVING;
+        pauses |= CONNECT_PENDING;
         client = null;
-        channel.config().setAutoRead(false);
-        channel.deregister()
-                .addListener(
-                        deregistered ->
-                                target.executor()
-                                        .register(channel)
-                                        .addListener(
-                                                registered -> {
-                                                    if (registered.isSuccess()) {
-                                                        completeMove(target, connect);
-                                                    } else {
-                                                        source.executor().execute(reader::release);
-                                                    }
-                                                }));
+        pendingConnect.move(target, connect);
     }
 
-    private void completeMove(ShardLoop target, Connect connect) {
+    /** Continues on the loop that the connection has moved to. */
+    void moved(ShardLoop target, Connect connect) {
         loop = target;
-        pauses &= ~MOVING;
+        pauses &= ~CONNECT_PENDING;
         if (!channel.isActive()) {
             reader.release();
             return;

@@ -7,6 +7,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Waker;
+import io.rotamq.server.net.buffer.InboundMemory;
+import io.rotamq.server.net.buffer.OutboundMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -13,6 +13,8 @@ import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.PacketEncoder;
+import io.rotamq.server.net.buffer.BurstAllowance;
+import io.rotamq.server.net.buffer.OutboundMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

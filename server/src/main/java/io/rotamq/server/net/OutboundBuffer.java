@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
+import io.rotamq.server.net.buffer.ScratchBuffers;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

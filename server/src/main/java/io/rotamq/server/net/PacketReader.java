@@ -8,6 +8,7 @@ import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import io.rotamq.mqtt.codec.PacketDecoder;
 import io.rotamq.mqtt.topic.TopicNames;
+import io.rotamq.server.net.buffer.InboundMemory;
 import org.jspecify.annotations.Nullable;
 
 /**

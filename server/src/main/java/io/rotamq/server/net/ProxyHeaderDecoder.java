@@ -118,7 +118,7 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
     private void refuse(ChannelHandlerContext context, ByteBuf in, String reason) {
         refused = true;
         in.skipBytes(in.readableBytes());
-        context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
+        context.fireUserEventTriggered(new Rejection(REFUSED, reason));
         context.close();
     }
 }

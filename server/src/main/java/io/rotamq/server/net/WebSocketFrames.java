@@ -109,7 +109,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
             counters.brokenFrames.increment();
             String reason =
                     broken == UNSUPPORTED_DATA ? "MQTT needs binary frames" : "malformed frame";
-            context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
+            context.fireUserEventTriggered(new Rejection(REFUSED, reason));
             end(context, broken);
             return;
         }

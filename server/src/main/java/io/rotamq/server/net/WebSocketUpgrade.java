@@ -127,7 +127,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String reason) {
         refused = true;
         counters.refusedUpgrades.increment();
-        context.fireUserEventTriggered(new ConnectionHandler.Rejection(REFUSED, reason));
+        context.fireUserEventTriggered(new Rejection(REFUSED, reason));
         byte[] text = (reason + '\n').getBytes(StandardCharsets.UTF_8);
         FullHttpResponse response =
                 new DefaultFullHttpResponse(

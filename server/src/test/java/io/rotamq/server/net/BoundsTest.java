@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.rotamq.server.net.buffer.InboundMemory;
 import io.rotamq.testkit.Bytes;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;

@@ -2,6 +2,7 @@ package io.rotamq.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.server.net.buffer.InboundMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.rotamq.server.net;
+package io.rotamq.server.net.buffer;
 
 import java.util.concurrent.TimeUnit;
 
@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * bytes and in time, and once spent is not granted again until the peer has caught up: a reader
  * that is always too slow must still become writable now and then. Owned by the connection's loop.
  */
-final class BurstAllowance {
+public final class BurstAllowance {
     /** A burst may be this many times the outbound buffer. */
     private static final int FACTOR = 16;
 
@@ -18,13 +18,13 @@ final class BurstAllowance {
     private long granted;
     private boolean spent;
 
-    BurstAllowance(int outboundBuffer, long nanos) {
+    public BurstAllowance(int outboundBuffer, long nanos) {
         this.limit = (long) FACTOR * outboundBuffer;
         this.startedAt = nanos;
     }
 
     /** Whether another message may be sent while this many bytes are pending. */
-    boolean allows(long pending, long nanos) {
+    public boolean allows(long pending, long nanos) {
         spent |= pending > limit || nanos - startedAt > MAX_NANOS;
         if (!spent) {
             granted = Math.max(granted, pending);
@@ -33,7 +33,7 @@ final class BurstAllowance {
     }
 
     /** The pending bytes due to the burst, which are no reason to stop reading from the peer. */
-    long granted() {
+    public long granted() {
         return granted;
     }
 }

@@ -1,4 +1,4 @@
-package io.rotamq.server.net;
+package io.rotamq.server.net.buffer;
 
 import io.netty.util.internal.PlatformDependent;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * partial packets are closed. Small buffers are not counted, which keeps the shared counter off the
  * common path. Thread-safe.
  */
-final class InboundMemory {
+public final class InboundMemory {
     /** Buffers up to this size are not counted. */
     private static final int UNCOUNTED_BYTES = 16 * 1024;
 
@@ -25,44 +25,44 @@ final class InboundMemory {
 
     private final ConcurrentSkipListMap<Long, Evictable> holders = new ConcurrentSkipListMap<>();
 
-    InboundMemory(long limit) {
+    public InboundMemory(long limit) {
         this.limit = limit;
     }
 
     /** A connection that holds a partial packet. */
-    interface Evictable {
+    public interface Evictable {
         /** Asynchronously frees the packet and closes the connection. Called on any thread. */
         void evict();
     }
 
     /** A limit of half of the direct memory. */
-    static InboundMemory ofThisProcess() {
+    public static InboundMemory ofThisProcess() {
         return new InboundMemory(PlatformDependent.maxDirectMemory() / 2);
     }
 
     /** The bytes counted for a buffer of this capacity. */
-    static int charge(int capacity) {
+    public static int charge(int capacity) {
         return capacity <= UNCOUNTED_BYTES ? 0 : capacity;
     }
 
     /** One buffer grew or shrank. */
-    void add(long difference) {
+    public void add(long difference) {
         used.addAndGet(difference);
     }
 
     /** Registers a holder and returns its ticket. Lower tickets are evicted first. */
-    long register(Evictable holder) {
+    public long register(Evictable holder) {
         long ticket = tickets.incrementAndGet();
         holders.put(ticket, holder);
         return ticket;
     }
 
-    void unregister(long ticket) {
+    public void unregister(long ticket) {
         holders.remove(ticket);
     }
 
     /** Evicts the oldest holder if the total is above the limit. */
-    void evictIfOverLimit() {
+    public void evictIfOverLimit() {
         if (used.get() > limit && evicting.compareAndSet(false, true)) {
             Map.Entry<Long, Evictable> oldest = holders.pollFirstEntry();
             if (oldest == null) {
@@ -74,16 +74,16 @@ final class InboundMemory {
     }
 
     /** Called after an evicted holder has freed its buffer. */
-    void evictionDone() {
+    public void evictionDone() {
         evicting.set(false);
         evictIfOverLimit();
     }
 
-    long used() {
+    public long used() {
         return used.get();
     }
 
-    long limit() {
+    public long limit() {
         return limit;
     }
 }

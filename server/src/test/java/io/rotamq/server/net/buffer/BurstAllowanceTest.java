@@ -1,4 +1,4 @@
-package io.rotamq.server.net;
+package io.rotamq.server.net.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

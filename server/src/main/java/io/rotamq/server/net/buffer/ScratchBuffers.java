@@ -1,4 +1,4 @@
-package io.rotamq.server.net;
+package io.rotamq.server.net.buffer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A few large output buffers that one loop lends to busy connections for a turn. Reusing them keeps
  * them in the CPU cache, and a turn's output in one system call. They never wait in a channel.
  */
-final class ScratchBuffers {
-    static final int SIZE = 256 * 1024;
+public final class ScratchBuffers {
+    public static final int SIZE = 256 * 1024;
 
     private static final int MAXIMUM = 16;
 
@@ -19,7 +19,7 @@ final class ScratchBuffers {
     private boolean used;
 
     /** Null if all are in use. */
-    @Nullable ByteBuf borrow() {
+    public @Nullable ByteBuf borrow() {
         if (lent == MAXIMUM) {
             return null;
         }
@@ -30,7 +30,7 @@ final class ScratchBuffers {
         return buffer;
     }
 
-    void giveBack(ByteBuf buffer) {
+    public void giveBack(ByteBuf buffer) {
         lent--;
         if (used && buffer.capacity() == SIZE) {
             free.push(buffer.clear());
@@ -40,14 +40,14 @@ final class ScratchBuffers {
     }
 
     /** Frees the buffers if none was borrowed since the last call. */
-    void releaseIfIdle() {
+    public void releaseIfIdle() {
         if (!used) {
             release();
         }
         used = false;
     }
 
-    void release() {
+    public void release() {
         used = false;
         while (!free.isEmpty()) {
             free.pop().release();

@@ -1,4 +1,4 @@
-package io.rotamq.server.net;
+package io.rotamq.server.net.buffer;
 
 import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,37 +8,37 @@ import java.util.concurrent.atomic.AtomicLong;
  * readers the bounds add up to more than the available memory, so above a soft limit they are all
  * reduced. Updated only when a socket did not accept a whole write. Thread-safe.
  */
-final class OutboundMemory {
+public final class OutboundMemory {
     /** A connection's bound while the total is above the soft limit. */
     private static final int REDUCED_BOUND = 16 * 1024;
 
     private final long softLimit;
     private final AtomicLong used = new AtomicLong();
 
-    OutboundMemory(long softLimit) {
+    public OutboundMemory(long softLimit) {
         this.softLimit = softLimit;
     }
 
     /** A soft limit of a quarter of the direct memory. */
-    static OutboundMemory ofThisProcess() {
+    public static OutboundMemory ofThisProcess() {
         return new OutboundMemory(PlatformDependent.maxDirectMemory() / 4);
     }
 
-    void add(long difference) {
+    public void add(long difference) {
         used.addAndGet(difference);
     }
 
     /** The bound that currently applies to a connection. */
-    int bound(int configured) {
+    public int bound(int configured) {
         return used.get() <= softLimit ? configured : Math.min(configured, REDUCED_BOUND);
     }
 
-    long used() {
+    public long used() {
         return used.get();
     }
 
     /** Bursts take at most half, so that they never shrink the bounds of other connections. */
-    boolean hasRoomForBursts() {
+    public boolean hasRoomForBursts() {
         return used.get() <= softLimit / 2;
     }
 }

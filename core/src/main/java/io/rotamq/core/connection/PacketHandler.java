@@ -1,0 +1,107 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.session.AckHandler;
+import io.rotamq.core.share.Backpressure;
+import io.rotamq.mqtt.Auth;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Disconnect;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Pingreq;
+import io.rotamq.mqtt.Pingresp;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Pubcomp;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Pubrec;
+import io.rotamq.mqtt.Pubrel;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.Unsubscribe;
+import org.jspecify.annotations.Nullable;
+
+/** Passes each packet of a connected client to its handler. Owned by the connection's shard. */
+final class PacketHandler {
+    private static final String SECOND_CONNECT = "a second CONNECT on the same connection";
+    private static final String NOT_FOR_SERVERS = "a packet that only servers send";
+    private static final String NO_AUTHENTICATION = "AUTH without an authentication method";
+
+    private final ClientConnection client;
+    private final ConnectionState peer;
+    private final EventLoop loop;
+    private final Connections connections;
+    private final SubscribeHandler subscribes;
+
+    /** Created with the first publish. */
+    private @Nullable PublishHandler publishes;
+
+    PacketHandler(
+            ClientConnection client,
+            ConnectionState peer,
+            EventLoop loop,
+            Connections connections,
+            SubscribeHandler subscribes) {
+        this.client = client;
+        this.peer = peer;
+        this.loop = loop;
+        this.connections = connections;
+        this.subscribes = subscribes;
+    }
+
+    /** True for a publish that counts against the client's rate, as a settlement does not. */
+    boolean receive(Packet packet) {
+        switch (packet) {
+            case Publish publish -> {
+                return !publishes().receive(publish);
+            }
+            case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
+            case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
+            case Pubrel pubrel -> publishes().release(pubrel);
+            case Pubcomp pubcomp -> AckHandler.pubcomp(peer.session(), pubcomp.packetId());
+            case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, client);
+            case Unsubscribe unsubscribe -> subscribes.unsubscribe(unsubscribe, peer, client);
+            case Pingreq _ -> client.send(Pingresp.INSTANCE);
+            case Disconnect disconnect -> disconnect(disconnect);
+            case Connect _ -> client.violation(ReasonCode.PROTOCOL_ERROR, SECOND_CONNECT);
+            case Auth _ -> client.violation(ReasonCode.PROTOCOL_ERROR, NO_AUTHENTICATION);
+            default -> client.violation(ReasonCode.PROTOCOL_ERROR, NOT_FOR_SERVERS);
+        }
+        return false;
+    }
+
+    private PublishHandler publishes() {
+        if (publishes == null) {
+            publishes = connections.publishHandler(client, peer);
+        }
+        return publishes;
+    }
+
+    private void disconnect(Disconnect disconnect) {
+        long expiry = disconnect.sessionExpiry();
+        if (expiry > 0 && peer.requestedExpiry == 0) {
+            client.violation(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "the session expiry interval was 0 in CONNECT and cannot be raised");
+            return;
+        }
+        if (expiry >= 0) {
+            peer.session()
+                    .state()
+                    .expiry(Math.min(expiry, loop.settings().sessions().maximumExpiry()));
+        }
+        if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
+            peer.will = null;
+        }
+        client.disconnected(disconnect.reasonCode());
+    }
+
+    /** True if the client is no longer throttled. */
+    boolean backpressureReleased(Backpressure backpressure) {
+        return publishes == null || publishes.backpressureReleased(backpressure);
+    }
+
+    void closed() {
+        if (publishes != null) {
+            publishes.closed();
+        }
+    }
+}
