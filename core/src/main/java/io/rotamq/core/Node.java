@@ -25,6 +25,7 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.SysTopics;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
+import io.rotamq.core.rule.RuleStore;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.stream.Streams;
@@ -62,7 +63,7 @@ public final class Node {
     private final BacklogRecovery backlogRecovery;
     private final SysTopics sysTopics;
     private final @Nullable MigrationRouter migration;
-    private final @Nullable Rulebook rulebook;
+    private final @Nullable RuleStore ruleStore;
     private final Shard[] shards;
     private final Submissions submissions;
     private final Streams streams;
@@ -119,14 +120,14 @@ public final class Node {
                                 cluster,
                                 shared.directory(),
                                 Arrays.stream(shards).map(Shard::migrationParticipant).toList());
-        this.rulebook =
-                cluster == null || clusterPorts == null ? null : rulebook(cluster, clusterPorts);
+        this.ruleStore =
+                cluster == null || clusterPorts == null ? null : ruleStore(cluster, clusterPorts);
     }
 
-    private static Rulebook rulebook(Cluster cluster, ClusterPorts clusterPorts) {
-        Rulebook rulebook = new Rulebook(clusterPorts.node(), clusterPorts.registry());
-        cluster.ruleListener(rulebook);
-        return rulebook;
+    private static RuleStore ruleStore(Cluster cluster, ClusterPorts clusterPorts) {
+        RuleStore ruleStore = new RuleStore(clusterPorts.node(), clusterPorts.registry());
+        cluster.ruleListener(ruleStore);
+        return ruleStore;
     }
 
     /**
@@ -200,8 +201,16 @@ public final class Node {
     }
 
     /** The cluster-wide rules of groups; null for a standalone node. */
+    public @Nullable RuleStore ruleStore() {
+        return ruleStore;
+    }
+
+    /**
+     * @deprecated use {@link #ruleStore}
+     */
+    @Deprecated
     public @Nullable Rulebook rulebook() {
-        return rulebook;
+        return ruleStore == null ? null : new Rulebook(ruleStore);
     }
 
     /** The cluster components; null for a standalone node. */

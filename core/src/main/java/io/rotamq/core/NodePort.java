@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.retained.RetainedStore;
@@ -99,7 +100,8 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
         }
         GroupSettings now = group.settings();
         if (before.offlineMembers() != now.offlineMembers()
-                || before.delivery().maximumInflight() != now.delivery().maximumInflight()) {
+                || !before.get(GroupOption.MAX_INFLIGHT)
+                        .equals(now.get(GroupOption.MAX_INFLIGHT))) {
             Roster roster = group.roster();
             for (int i = 0; i < roster.size(); i++) {
                 Member member = Member.of(roster.member(i));

@@ -7,7 +7,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.rule.Rule;
-import io.rotamq.core.rule.Rulebook;
+import io.rotamq.core.rule.RuleStore;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +39,11 @@ class ClusterRulesTest {
         change(box, share, present -> null);
     }
 
-    private void change(Box box, String share, Rulebook.Change change) {
-        box.rulebook().change(share, "*", change, new Noted(box));
+    private void change(Box box, String share, RuleStore.Change change) {
+        box.ruleStore().change(share, "*", change, new Noted(box));
     }
 
-    private final class Noted implements Rulebook.Changed {
+    private final class Noted implements RuleStore.Changed {
         private final Box box;
 
         Noted(Box box) {

@@ -19,7 +19,7 @@ import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.rule.Rule;
-import io.rotamq.core.rule.Rulebook;
+import io.rotamq.core.rule.RuleStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -142,20 +142,20 @@ public final class ClusterWorld {
                                     : others.replicated(fencing.registry(), adopter));
             node.recover(Store.Progress.NONE);
             rules = earlierRules.getOrDefault(name, List.of());
-            rulebook().begin(rules, this::obey);
+            ruleStore().begin(rules, this::obey);
             if (statefulNodes != null) {
                 cluster().replicated().completeness().expect(() -> statefulNodes);
             }
             node.joinCluster();
         }
 
-        public Rulebook rulebook() {
-            return Objects.requireNonNull(node.rulebook());
+        public RuleStore ruleStore() {
+            return Objects.requireNonNull(node.ruleStore());
         }
 
         /** The groups obey the rules of the cluster: the strategy of the latest that matches. */
         public void obey() {
-            List<Rule> agreed = rulebook().rules();
+            List<Rule> agreed = ruleStore().rules();
             if (agreed != null) {
                 rules = agreed;
                 node.regroup((share, filter) -> settings(share));

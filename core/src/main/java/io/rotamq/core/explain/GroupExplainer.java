@@ -5,7 +5,9 @@ import io.rotamq.core.explain.GroupExplanation.MemberStatus;
 import io.rotamq.core.explain.GroupExplanation.Outcome;
 import io.rotamq.core.explain.GroupExplanation.Placement;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.share.DryRun;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Candidate;
@@ -17,7 +19,6 @@ import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.strategy.SkipReason;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -62,7 +63,7 @@ public final class GroupExplainer {
         Decision decision = ELSEWHERE;
         if (local) {
             decision =
-                    group.settings().delivery().paused()
+                    group.settings().get(GroupOption.PAUSED)
                             ? PAUSED
                             : decide(DryRun.of(group, message), keys != null, members);
         }
@@ -135,8 +136,7 @@ public final class GroupExplainer {
             boolean skipped =
                     keyed
                             && !preview.consumers().isEmpty()
-                            && subscription.policy().unmatchedKeys()
-                                    != DeliveryPolicy.UnmatchedKeys.HOLD;
+                            && subscription.get(GroupOption.UNMATCHED_KEYS) != UnmatchedKeys.HOLD;
             return skipped
                     ? new Decision(Outcome.DROPPED, null, DropReason.KEY_FILTERED.label())
                     : new Decision(Outcome.WAITS, null, "no_member");

@@ -2,9 +2,9 @@ package io.rotamq.core.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

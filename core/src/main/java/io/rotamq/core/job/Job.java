@@ -3,8 +3,8 @@ package io.rotamq.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.source.DeliveryListener;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.rotamq.core.job;
 
-import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 
@@ -18,12 +19,11 @@ public record JobRules(
     public static final JobRules NONE = new JobRules(0, 0, 0, false, false);
 
     public static JobRules of(long streamId, SubscriptionDefinition subscription) {
-        DeliveryPolicy policy = subscription.policy();
         return new JobRules(
                 streamId,
-                policy.retry().ackTimeout(),
-                policy.maxInflight(),
-                policy.settle() == DeliveryPolicy.Settle.EXPLICIT,
+                subscription.get(GroupOption.ACK_TIMEOUT),
+                subscription.get(GroupOption.MAX_INFLIGHT),
+                subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT,
                 subscription.type() != SubscriptionType.SHARED);
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
 import java.util.Set;
 
 /**
@@ -7,8 +8,7 @@ import java.util.Set;
  *
  * @param rule the origin of these settings, for display: {@code default}, or the rule's patterns
  * @param maximumMembers the limit on the group's sessions; further ones are refused
- * @param retry what happens to messages that members fail to acknowledge
- * @param delivery how many jobs a member gets, and what its rejections do
+ * @param options all options; {@link #of} reads the other components from them
  */
 public record GroupSettings(
         String rule,
@@ -16,19 +16,27 @@ public record GroupSettings(
         OfflineMembers offlineMembers,
         BacklogLimits backlog,
         int maximumMembers,
-        RetryPolicy retry,
-        DeliveryOptions delivery) {
+        GroupOptions options) {
 
-    public static final GroupSettings DEFAULTS =
-            new GroupSettings(
-                    "default",
-                    Choice.DEFAULT,
-                    OfflineMembers.SKIP,
-                    BacklogLimits.DEFAULTS,
-                    1 << 20,
-                    RetryPolicy.DEFAULTS);
+    public static final GroupSettings DEFAULTS = of("default", GroupOptions.DEFAULTS, Set.of());
 
-    /** With the default delivery options. */
+    /** The settings for these options, of which the operator has set the {@code fixed} limits. */
+    public static GroupSettings of(String rule, GroupOptions options, Set<BacklogLimit> fixed) {
+        BacklogLimits backlog = BacklogLimits.of(options, fixed);
+        return new GroupSettings(
+                rule,
+                new Choice(
+                        options.get(GroupOption.STRATEGY),
+                        options.get(GroupOption.INITIAL_PICK),
+                        options.get(GroupOption.KEY)),
+                options.get(GroupOption.OFFLINE_MEMBERS),
+                backlog,
+                options.get(GroupOption.MAX_MEMBERS),
+                options.with(GroupOption.MAX_LANE_MESSAGES, backlog.maximumLaneMessages())
+                        .with(GroupOption.HIGH_WATER, backlog.highWater()));
+    }
+
+    /** With the default of every other option. */
     public GroupSettings(
             String rule,
             Choice choice,
@@ -42,8 +50,7 @@ public record GroupSettings(
                 offlineMembers,
                 backlog,
                 maximumMembers,
-                retry,
-                DeliveryOptions.DEFAULTS);
+                GroupOptions.DEFAULTS.with(retry));
     }
 
     /** With immediate and unlimited redelivery. */
@@ -56,14 +63,48 @@ public record GroupSettings(
         this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
     }
 
-    public GroupSettings withRetry(RetryPolicy policy) {
-        return new GroupSettings(
-                rule, choice, offlineMembers, backlog, maximumMembers, policy, delivery);
+    /**
+     * @deprecated use {@link #of}
+     */
+    @Deprecated
+    public GroupSettings(
+            String rule,
+            Choice choice,
+            OfflineMembers offlineMembers,
+            BacklogLimits backlog,
+            int maximumMembers,
+            RetryPolicy retry,
+            DeliveryOptions delivery) {
+        this(rule, choice, offlineMembers, backlog, maximumMembers, delivery.options().with(retry));
     }
 
-    public GroupSettings withDelivery(DeliveryOptions options) {
-        return new GroupSettings(
-                rule, choice, offlineMembers, backlog, maximumMembers, retry, options);
+    public <T> T get(GroupOption<T> option) {
+        return options.get(option);
+    }
+
+    public RetryPolicy retry() {
+        return options.retry();
+    }
+
+    public GroupSettings withRetry(RetryPolicy policy) {
+        return withOptions(options.with(policy));
+    }
+
+    /** Leaves the other components as they are. */
+    public GroupSettings withOptions(GroupOptions changed) {
+        return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, changed);
+    }
+
+    /**
+     * @deprecated use {@link #get}
+     */
+    @Deprecated
+    public DeliveryOptions delivery() {
+        return new DeliveryOptions(
+                get(GroupOption.MAX_INFLIGHT),
+                get(GroupOption.ON_REJECT),
+                get(GroupOption.RETRY_DELAY),
+                get(GroupOption.PAUSED));
     }
 
     /** What a negative acknowledgement does; MQTT asks for discarding [MQTT-4.8.2-6]. */
@@ -73,17 +114,37 @@ public record GroupSettings(
         DEAD_LETTER
     }
 
+    /** What happens to a key that no connected consumer's filter matches. */
+    @Internal
+    public enum UnmatchedKeys {
+        SKIP,
+        HOLD
+    }
+
+    /** What ends the jobs of consumers that do not ask for explicit settlement themselves. */
+    @Internal
+    public enum Settle {
+        PUBACK,
+        EXPLICIT
+    }
+
     /**
-     * How jobs are handed to members.
+     * Kept so that released modules still link.
      *
-     * @param maximumInflight unacknowledged deliveries per member; 0 for the session's limit
-     * @param retryDelay milliseconds after a first rejection; doubles with each further one
-     * @param paused whether an operator has stopped dispatch
+     * @deprecated use {@link GroupOptions}
      */
+    @Deprecated
     public record DeliveryOptions(
             int maximumInflight, OnReject onReject, long retryDelay, boolean paused) {
-        public static final DeliveryOptions DEFAULTS =
-                new DeliveryOptions(0, OnReject.DISCARD, 100, false);
+        public static final DeliveryOptions DEFAULTS = GroupSettings.DEFAULTS.delivery();
+
+        private GroupOptions options() {
+            return GroupOptions.DEFAULTS
+                    .with(GroupOption.MAX_INFLIGHT, maximumInflight)
+                    .with(GroupOption.ON_REJECT, onReject)
+                    .with(GroupOption.RETRY_DELAY, retryDelay)
+                    .with(GroupOption.PAUSED, paused);
+        }
     }
 
     /** How the member for the next message is picked. */
@@ -143,7 +204,15 @@ public record GroupSettings(
     public enum BacklogLimit {
         MESSAGES,
         BYTES,
-        KEY_MESSAGES
+        KEY_MESSAGES;
+
+        public GroupOption<?> option() {
+            return switch (this) {
+                case MESSAGES -> GroupOption.MAX_MESSAGES;
+                case BYTES -> GroupOption.MAX_BYTES;
+                case KEY_MESSAGES -> GroupOption.MAX_LANE_MESSAGES;
+            };
+        }
     }
 
     /**
@@ -164,9 +233,19 @@ public record GroupSettings(
             int highWater,
             long slowLimit,
             Set<BacklogLimit> fixed) {
-        public static final BacklogLimits DEFAULTS =
-                new BacklogLimits(
-                        Overflow.SLOW, 100_000, 256L << 20, 10_000, 1_000, 30_000, Set.of());
+        public static final BacklogLimits DEFAULTS = of(GroupOptions.DEFAULTS, Set.of());
+
+        private static BacklogLimits of(GroupOptions options, Set<BacklogLimit> fixed) {
+            int maximum = options.get(GroupOption.MAX_MESSAGES);
+            return new BacklogLimits(
+                    options.get(GroupOption.OVERFLOW),
+                    maximum,
+                    options.get(GroupOption.MAX_BYTES),
+                    Math.min(options.get(GroupOption.MAX_LANE_MESSAGES), maximum),
+                    Math.min(options.get(GroupOption.HIGH_WATER), maximum),
+                    options.get(GroupOption.SLOW_LIMIT),
+                    fixed);
+        }
 
         /** With all limits fixed. */
         public BacklogLimits(

@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.retry.Failure;
@@ -143,7 +144,8 @@ final class DeliveryFailureDetector {
     /** Returns a rejected delivery to its group; false if the group discards it. */
     boolean rejected(InflightDelivery delivery, UnfinishedDeliveries unfinished) {
         Member member = delivery.member;
-        if (member == null || member.group().settings().delivery().onReject() == OnReject.DISCARD) {
+        if (member == null
+                || member.group().settings().get(GroupOption.ON_REJECT) == OnReject.DISCARD) {
             return false;
         }
         Failure failure = charge(delivery, FailureReason.REJECTED);

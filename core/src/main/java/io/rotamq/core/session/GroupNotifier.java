@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -107,7 +108,7 @@ final class GroupNotifier {
     }
 
     int maximumInflight(Member member) {
-        int own = member.group().settings().delivery().maximumInflight();
+        int own = member.group().settings().get(GroupOption.MAX_INFLIGHT);
         return own > 0 ? own : port.settings().sessions().maximumInflight();
     }
 

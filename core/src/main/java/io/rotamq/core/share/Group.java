@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.LogSubject;
@@ -237,12 +238,13 @@ public final class Group implements LogSubject {
      */
     boolean isPaused() {
         GroupPolicy now = policy;
-        return pauses.get() > 0 || (now.settings().delivery().paused() && now.keyOwner() == null);
+        return pauses.get() > 0
+                || (now.settings().get(GroupOption.PAUSED) && now.keyOwner() == null);
     }
 
     /** Whether messages can leave the backlog, so that slowing its publishers may help. */
     boolean isConsuming() {
-        return roster.hasOnlineMember() && !settings().delivery().paused();
+        return roster.hasOnlineMember() && !settings().get(GroupOption.PAUSED);
     }
 
     /**
@@ -337,7 +339,7 @@ public final class Group implements LogSubject {
      * to other members' keys, and slowing the whole group's publishers would delay this one's too.
      */
     boolean hasIdleKeyOwner() {
-        if (!policy.locksKeysLocally() || settings().delivery().paused()) {
+        if (!policy.locksKeysLocally() || settings().get(GroupOption.PAUSED)) {
             return false;
         }
         Roster members = roster;

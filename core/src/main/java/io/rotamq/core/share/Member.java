@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Candidate;
@@ -33,7 +34,7 @@ public final class Member extends Candidate {
         this.group = group;
         if (recipient.isLocal()) {
             // Holds from the first message on; another node enforces it for its own members.
-            limit().set(group.settings().delivery().maximumInflight());
+            limit().set(group.settings().get(GroupOption.MAX_INFLIGHT));
         }
     }
 

@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.Meter;
@@ -80,13 +81,13 @@ final class RetryScheduler {
     private static boolean isGivenUp(GroupSettings settings, Failure failure) {
         boolean refused =
                 failure.reason() == FailureReason.REJECTED
-                        && settings.delivery().onReject() == OnReject.DEAD_LETTER;
+                        && settings.get(GroupOption.ON_REJECT) == OnReject.DEAD_LETTER;
         return failure.charged() && (refused || settings.retry().isExhausted(failure.attempts()));
     }
 
     private static long delay(GroupSettings settings, Failure failure) {
         return failure.reason() == FailureReason.REJECTED
-                ? settings.retry().backOff(settings.delivery().retryDelay(), failure.attempts())
+                ? settings.options().backOff(failure.attempts())
                 : settings.retry().delayAfter(failure.attempts());
     }
 

@@ -3,11 +3,15 @@ package io.rotamq.core.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
+import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -33,8 +37,22 @@ import org.jspecify.annotations.Nullable;
 public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     private static final String PREFIX = "streams/";
     private static final int VERSION = 1;
-    private static final String MAX_INFLIGHT = "max-inflight";
-    private static final String SETTLE = "settle";
+
+    /** The options that have their own places in the format. */
+    private static final List<String> FIXED =
+            List.of(
+                    "ack-timeout",
+                    "max-attempts",
+                    "max-retry-delay",
+                    "dead-letter-topic",
+                    "retry-delay",
+                    "on-reject",
+                    "unmatched-keys");
+
+    private static final List<GroupOption<?>> EXTENSIONS =
+            GroupOption.OF_SUBSCRIPTIONS.stream()
+                    .filter(option -> !FIXED.contains(option.key()))
+                    .toList();
 
     public void put(Batch out) {
         out.put(Store.Kind.META)
@@ -63,16 +81,17 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     }
 
     private static void put(Batch out, SubscriptionDefinition subscription) {
-        DeliveryPolicy policy = subscription.policy();
-        RetryPolicy retry = policy.retry();
+        RetryPolicy retry = subscription.retry();
         text(out.u64(subscription.id()), subscription.share());
         text(out, subscription.filter().toString());
         text(out, subscription.type().name());
         text(out, subscription.start().toString());
         out.u64(retry.ackTimeout()).u32(retry.maximumAttempts()).u64(retry.maximumDelay());
-        text(out, Objects.toString(retry.deadLetterTopic(), "")).u64(policy.retryDelay());
-        text(out, policy.onReject().name());
-        text(out, policy.unmatchedKeys().name()).u8(subscription.paused() ? 1 : 0);
+        text(out, Objects.toString(retry.deadLetterTopic(), ""));
+        out.u64(subscription.get(GroupOption.RETRY_DELAY));
+        text(out, subscription.get(GroupOption.ON_REJECT).name());
+        text(out, subscription.get(GroupOption.UNMATCHED_KEYS).name());
+        out.u8(subscription.paused() ? 1 : 0);
     }
 
     /**
@@ -80,14 +99,16 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
      * their default. A reader skips those that it does not know.
      */
     private static void putExtensions(Batch out, SubscriptionDefinition subscription) {
-        DeliveryPolicy policy = subscription.policy();
-        if (policy.maxInflight() > 0) {
-            text(
-                    text(out.u64(subscription.id()), MAX_INFLIGHT),
-                    Integer.toString(policy.maxInflight()));
-        }
-        if (policy.settle() != DeliveryPolicy.Settle.PUBACK) {
-            text(text(out.u64(subscription.id()), SETTLE), policy.settle().name());
+        for (GroupOption<?> option : EXTENSIONS) {
+            if (!subscription.options().isDefault(option)) {
+                Object value = subscription.get(option);
+                text(out.u64(subscription.id()), option.key());
+                text(
+                        out,
+                        Objects.toString(
+                                value instanceof Optional<?> topic ? topic.orElse(null) : value,
+                                ""));
+            }
         }
     }
 
@@ -104,16 +125,30 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
 
     private static SubscriptionDefinition extended(
             SubscriptionDefinition subscription, String name, String value) {
-        DeliveryPolicy policy = subscription.policy();
-        return switch (name) {
-            case MAX_INFLIGHT ->
-                    subscription.withPolicy(policy.with(Integer.parseInt(value), policy.settle()));
-            case SETTLE ->
-                    subscription.withPolicy(
-                            policy.with(
-                                    policy.maxInflight(), DeliveryPolicy.Settle.valueOf(value)));
-            default -> subscription;
-        };
+        return EXTENSIONS.stream()
+                .filter(option -> option.key().equals(name))
+                .findFirst()
+                .map(
+                        option ->
+                                subscription.withOptions(
+                                        with(subscription.options(), option, value)))
+                .orElse(subscription);
+    }
+
+    @SuppressWarnings("unchecked") // each case gives the type's own T
+    private static <T> GroupOptions with(GroupOptions options, GroupOption<T> option, String text) {
+        OptionType<?> type = option.type();
+        Object value =
+                switch (type) {
+                    case OptionType.Flag _ -> Boolean.valueOf(text);
+                    case OptionType.Count _ -> Integer.valueOf(text);
+                    case OptionType.Bytes _, OptionType.Millis _ -> Long.valueOf(text);
+                    case OptionType.OneOf<?> choice -> Enum.valueOf(choice.constants(), text);
+                    case OptionType.Topic _ -> Optional.ofNullable(topic(text));
+                    case OptionType.Key _ ->
+                            throw new IllegalArgumentException("keys belong to streams");
+                };
+        return options.with(option, (T) value);
     }
 
     /** The value that {@link #put} stores. */
@@ -204,11 +239,13 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 filter(in),
                 SubscriptionType.valueOf(text(in)),
                 Position.parse(text(in)).orElseThrow(IllegalArgumentException::new),
-                new DeliveryPolicy(
-                        new RetryPolicy(in.getLong(), in.getInt(), in.getLong(), topic(text(in))),
-                        in.getLong(),
-                        DeliveryPolicy.OnReject.valueOf(text(in)),
-                        DeliveryPolicy.UnmatchedKeys.valueOf(text(in))),
+                GroupOptions.DEFAULTS
+                        .with(
+                                new RetryPolicy(
+                                        in.getLong(), in.getInt(), in.getLong(), topic(text(in))))
+                        .with(GroupOption.RETRY_DELAY, in.getLong())
+                        .with(GroupOption.ON_REJECT, OnReject.valueOf(text(in)))
+                        .with(GroupOption.UNMATCHED_KEYS, UnmatchedKeys.valueOf(text(in))),
                 flag(in));
     }
 

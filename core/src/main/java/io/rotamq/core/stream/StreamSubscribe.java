@@ -2,9 +2,11 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -199,7 +201,7 @@ public final class StreamSubscribe {
                         group.filter(),
                         type,
                         start,
-                        DeliveryPolicy.DEFAULTS,
+                        GroupOptions.DEFAULTS,
                         false);
         EventLoop loop = streams.host().loop(shard);
         streams.change(
@@ -242,7 +244,7 @@ public final class StreamSubscribe {
     }
 
     private void checkVersion(SubscriptionDefinition subscription) throws StreamException {
-        if (!mqtt5 && subscription.policy().settle() == DeliveryPolicy.Settle.EXPLICIT) {
+        if (!mqtt5 && subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT) {
             throw StreamException.invalid("the group has settle: explicit, which needs MQTT 5");
         }
     }

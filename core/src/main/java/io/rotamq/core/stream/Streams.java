@@ -161,7 +161,7 @@ public final class Streams {
             String name, SubscriptionFilter group, int limit, Callback<Redrive.Result> then)
             throws StreamException {
         SubscriptionDefinition subscription = subscription(name, group);
-        TopicName topic = subscription.policy().deadLetterTopic();
+        TopicName topic = subscription.retry().deadLetterTopic();
         if (topic == null) {
             throw StreamException.conflict(group + " has no dead-letter-topic");
         }

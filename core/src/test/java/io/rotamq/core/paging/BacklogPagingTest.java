@@ -7,6 +7,7 @@ import io.rotamq.core.DurableBroker;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Store.Kind;
@@ -150,9 +151,7 @@ class BacklogPagingTest {
     void roundRobinDealsPagedMessagesInTurn() {
         GroupSettings running = PagingRig.group(StrategyName.ROUND_ROBIN, Set.of());
         GroupSettings paused =
-                running.withDelivery(
-                        new GroupSettings.DeliveryOptions(
-                                0, GroupSettings.OnReject.DISCARD, 100, true));
+                running.withOptions(running.options().with(GroupOption.PAUSED, true));
         rig = new PagingRig(PagingRig.PAGING, paused);
         // At QoS 0 no member is ever skipped for a full window.
         DurableBroker.Peer first = rig.subscribe("first", GROUP, 0);

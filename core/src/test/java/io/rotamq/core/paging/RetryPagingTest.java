@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.DeliveryOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
@@ -30,8 +31,12 @@ class RetryPagingTest {
 
     private static GroupSettings rule(StrategyName strategy, OnReject onReject, int attempts) {
         return PagingRig.group(strategy, Set.of())
-                .withRetry(new RetryPolicy(0, attempts, 60_000, TopicName.of("dead")))
-                .withDelivery(new DeliveryOptions(1, onReject, 1_000, false));
+                .withOptions(
+                        GroupOptions.DEFAULTS
+                                .with(new RetryPolicy(0, attempts, 60_000, TopicName.of("dead")))
+                                .with(GroupOption.MAX_INFLIGHT, 1)
+                                .with(GroupOption.ON_REJECT, onReject)
+                                .with(GroupOption.RETRY_DELAY, 1_000L));
     }
 
     /** The worker and the reader of dead letters are offline. */

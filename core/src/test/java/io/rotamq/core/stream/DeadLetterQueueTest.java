@@ -3,7 +3,9 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -52,9 +54,9 @@ class DeadLetterQueueTest {
                         base.offlineMembers(),
                         base.backlog(),
                         100,
-                        new RetryPolicy(0, 1, 0, TOPIC),
-                        new GroupSettings.DeliveryOptions(
-                                0, GroupSettings.OnReject.DEAD_LETTER, 100, false));
+                        base.options()
+                                .with(new RetryPolicy(0, 1, 0, TOPIC))
+                                .with(GroupOption.ON_REJECT, OnReject.DEAD_LETTER));
         if (world instanceof StreamCluster cluster) {
             cluster.instances.values().forEach(each -> each.core.regroup((_, _) -> settings));
         } else {

@@ -2,14 +2,16 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -197,11 +199,9 @@ class ExplicitSettlementTest {
         world.declare(
                 SubscriptionType.SHARED,
                 1,
-                new DeliveryPolicy(
-                        new RetryPolicy(1_000, 0, 60_000, null),
-                        5_000,
-                        DeliveryPolicy.OnReject.DISCARD,
-                        DeliveryPolicy.UnmatchedKeys.SKIP));
+                GroupOptions.DEFAULTS
+                        .with(new RetryPolicy(1_000, 0, 60_000, null))
+                        .with(GroupOption.RETRY_DELAY, 5_000L));
         StreamClient a = explicit("a", 1);
         Seen first = oneJob(a);
         world.pass(2_000);
@@ -260,7 +260,9 @@ class ExplicitSettlementTest {
         world.declare(
                 SubscriptionType.SHARED,
                 1,
-                StreamWorld.policy(0, 0).with(50, DeliveryPolicy.Settle.EXPLICIT));
+                StreamWorld.policy(0, 0)
+                        .with(GroupOption.MAX_INFLIGHT, 50)
+                        .with(GroupOption.SETTLE, Settle.EXPLICIT));
         world.crash();
         StreamClient a = world.consumer("a", 1_000);
         a.explicit = true;

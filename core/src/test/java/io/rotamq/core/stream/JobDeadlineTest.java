@@ -2,9 +2,11 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -101,11 +103,9 @@ class JobDeadlineTest {
         world.declare(
                 type,
                 1,
-                new DeliveryPolicy(
-                        new RetryPolicy(1_000, 0, 60_000, null),
-                        5_000,
-                        DeliveryPolicy.OnReject.DISCARD,
-                        DeliveryPolicy.UnmatchedKeys.SKIP));
+                GroupOptions.DEFAULTS
+                        .with(new RetryPolicy(1_000, 0, 60_000, null))
+                        .with(GroupOption.RETRY_DELAY, 5_000L));
         StreamClient a =
                 world.consumer("a", 10)
                         .work(seen -> seen.payload().equals("slow:0") ? Answer.NONE : Answer.ACK);
@@ -141,12 +141,11 @@ class JobDeadlineTest {
     @ParameterizedTest
     @EnumSource(names = {"KEY_SHARED", "FAILOVER"})
     void aMessageThatRetentionRemovesInBackOffFreesItsKey(SubscriptionType type) {
-        DeliveryPolicy slowRetry =
-                new DeliveryPolicy(
-                        RetryPolicy.DEFAULTS,
-                        40_000,
-                        DeliveryPolicy.OnReject.REDELIVER,
-                        DeliveryPolicy.UnmatchedKeys.SKIP);
+        GroupOptions slowRetry =
+                GroupOptions.DEFAULTS
+                        .with(RetryPolicy.DEFAULTS)
+                        .with(GroupOption.RETRY_DELAY, 40_000L)
+                        .with(GroupOption.ON_REJECT, OnReject.REDELIVER);
         world.declare(
                 StreamWorld.stream(
                         1,
@@ -169,11 +168,10 @@ class JobDeadlineTest {
         world.declare(
                 SubscriptionType.KEY_SHARED,
                 1,
-                new DeliveryPolicy(
-                        RetryPolicy.DEFAULTS,
-                        40_000,
-                        DeliveryPolicy.OnReject.REDELIVER,
-                        DeliveryPolicy.UnmatchedKeys.SKIP));
+                GroupOptions.DEFAULTS
+                        .with(RetryPolicy.DEFAULTS)
+                        .with(GroupOption.RETRY_DELAY, 40_000L)
+                        .with(GroupOption.ON_REJECT, OnReject.REDELIVER));
         StreamClient a =
                 world.consumer("a", 10)
                         .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);

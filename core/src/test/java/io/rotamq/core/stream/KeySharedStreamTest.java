@@ -3,10 +3,12 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -136,11 +138,9 @@ class KeySharedStreamTest {
         world.declare(
                 SubscriptionType.KEY_SHARED,
                 2,
-                new DeliveryPolicy(
-                        RetryPolicy.DEFAULTS,
-                        100,
-                        DeliveryPolicy.OnReject.DISCARD,
-                        DeliveryPolicy.UnmatchedKeys.HOLD));
+                GroupOptions.DEFAULTS
+                        .with(RetryPolicy.DEFAULTS)
+                        .with(GroupOption.UNMATCHED_KEYS, UnmatchedKeys.HOLD));
         StreamClient a = world.worker("a", "key-filter", "payment");
         world.publish(100, "shipping", "order", "payment");
         assertThat(a.seen).hasSize(100);

@@ -2,11 +2,11 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
@@ -174,7 +174,7 @@ class MakeDurableSimulationTest {
                                     ? SubscriptionType.SHARED
                                     : SubscriptionType.KEY_SHARED,
                             exists ? Position.LATEST : Position.EARLIEST,
-                            DeliveryPolicy.DEFAULTS,
+                            GroupOptions.DEFAULTS,
                             false);
             try {
                 world.node

@@ -3,8 +3,8 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ class PlainBacklogTest {
         StreamClient worker = world.consumer("first", 3);
         world.pass(1_000);
         world.publish(10, "k");
-        world.declare(SubscriptionType.KEY_SHARED, 2, DeliveryPolicy.DEFAULTS);
+        world.declare(SubscriptionType.KEY_SHARED, 2, GroupOptions.DEFAULTS);
         world.publish(5, "k");
         return worker;
     }
@@ -85,7 +85,7 @@ class PlainBacklogTest {
         StreamWorld world = new StreamWorld();
         StreamClient worker = world.consumer("slow", 10);
         world.publish(4, "k");
-        world.declare(SubscriptionType.SHARED, 1, DeliveryPolicy.DEFAULTS);
+        world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
         world.publish(1, "k");
 
         for (int i = 0; i < 4; i++) {

@@ -2,8 +2,8 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -109,7 +109,7 @@ class RetentionOrderTest {
                 PARTITIONS,
                 retention,
                 StreamWorld.subscription(
-                        "billing", SubscriptionType.SHARED, DeliveryPolicy.DEFAULTS));
+                        "billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS));
     }
 
     /** Sets the limit to the size of these records. */

@@ -3,9 +3,9 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -117,7 +117,7 @@ class StreamLifecycleTest {
                         StreamWorld.filter("orders/#"),
                         SubscriptionType.SHARED,
                         Position.parse("1h").orElseThrow(),
-                        DeliveryPolicy.DEFAULTS,
+                        GroupOptions.DEFAULTS,
                         false);
         Streams.Change applyFile =
                 catalog -> catalog.merge(StreamWorld.stream(1, Retention.FOREVER, declared));
@@ -143,8 +143,7 @@ class StreamLifecycleTest {
     @Test
     void staysPausedAcrossARestart() {
         SubscriptionDefinition billing =
-                StreamWorld.subscription(
-                        "billing", SubscriptionType.SHARED, DeliveryPolicy.DEFAULTS);
+                StreamWorld.subscription("billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS);
         world.declare(StreamWorld.stream(1, Retention.FOREVER, billing.withPaused(true)));
         List<StreamDefinition> declared = world.node.streams().catalog().streams();
         world.publish(3, "k");
@@ -188,7 +187,7 @@ class StreamLifecycleTest {
 
     @Test
     void aDeletedStreamLeavesAnOrdinaryGroup() {
-        world.declare(SubscriptionType.SHARED, 2, DeliveryPolicy.DEFAULTS);
+        world.declare(SubscriptionType.SHARED, 2, GroupOptions.DEFAULTS);
         StreamClient a = world.consumer("a", 1);
         world.publish(3, "k");
         world.change(catalog -> catalog.without(StreamWorld.STREAM));
@@ -199,7 +198,7 @@ class StreamLifecycleTest {
 
     @Test
     void aDeletionThatACrashInterruptedIsFinished() throws StreamException {
-        world.declare(SubscriptionType.SHARED, 2, DeliveryPolicy.DEFAULTS);
+        world.declare(SubscriptionType.SHARED, 2, GroupOptions.DEFAULTS);
         world.publish(3, "k");
         world.node
                 .streams()

@@ -3,13 +3,13 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ class StreamRedeliveryTest {
 
     @Test
     void aNegativeAcknowledgementDiscardsByDefault() {
-        world.declare(SubscriptionType.SHARED, 1, DeliveryPolicy.DEFAULTS);
+        world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
         StreamClient a = world.consumer("a", 4).work(_ -> Answer.REJECT);
         world.publish(3, "k");
         world.pass(1_000);

@@ -3,8 +3,8 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -21,7 +21,7 @@ class StreamRetentionTest {
                 StreamWorld.stream(
                         4,
                         retention,
-                        StreamWorld.subscription("billing", type, DeliveryPolicy.DEFAULTS)));
+                        StreamWorld.subscription("billing", type, GroupOptions.DEFAULTS)));
     }
 
     @ParameterizedTest

@@ -8,6 +8,9 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
@@ -16,7 +19,6 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -136,16 +138,14 @@ class StreamWorld {
     }
 
     /** Redelivers rejections after 100 ms, and gives up to {@code dead/orders}. */
-    static DeliveryPolicy policy(long ackTimeout, int attempts) {
-        return new DeliveryPolicy(
-                new RetryPolicy(ackTimeout, attempts, 2_000, TopicName.of("dead/orders")),
-                100,
-                DeliveryPolicy.OnReject.REDELIVER,
-                DeliveryPolicy.UnmatchedKeys.SKIP);
+    static GroupOptions policy(long ackTimeout, int attempts) {
+        return GroupOptions.DEFAULTS
+                .with(new RetryPolicy(ackTimeout, attempts, 2_000, TopicName.of("dead/orders")))
+                .with(GroupOption.ON_REJECT, OnReject.REDELIVER);
     }
 
     static SubscriptionDefinition subscription(
-            String share, SubscriptionType type, DeliveryPolicy policy) {
+            String share, SubscriptionType type, GroupOptions policy) {
         return new SubscriptionDefinition(
                 0, share, filter("orders/#"), type, Position.EARLIEST, policy, false);
     }
@@ -167,7 +167,7 @@ class StreamWorld {
         declare(type, partitions, policy(5_000, 5));
     }
 
-    void declare(SubscriptionType type, int partitions, DeliveryPolicy policy) {
+    void declare(SubscriptionType type, int partitions, GroupOptions policy) {
         declare(stream(partitions, Retention.FOREVER, subscription("billing", type, policy)));
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.DeliveryOptions;
 import io.rotamq.core.port.GroupSettings.InitialPick;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.OnReject;
@@ -117,7 +117,12 @@ class WorkloadSimulationTest {
         private void change(boolean paused) {
             limit = 1 + random.nextInt(4);
             GroupSettings next =
-                    base.withDelivery(new DeliveryOptions(limit, OnReject.REDELIVER, 50, paused));
+                    base.withOptions(
+                            base.options()
+                                    .with(GroupOption.MAX_INFLIGHT, limit)
+                                    .with(GroupOption.ON_REJECT, OnReject.REDELIVER)
+                                    .with(GroupOption.RETRY_DELAY, 50L)
+                                    .with(GroupOption.PAUSED, paused));
             world.boxes().forEach(box -> box.node.regroup((_, _) -> next));
             world.pass(100);
             Arrays.setAll(allowed, i -> Math.max(limit, workers[i].unacknowledged().size()));

@@ -12,7 +12,7 @@ import io.rotamq.server.config.settings.LogSettings;
 import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.config.settings.Settings;
-import io.rotamq.server.config.sharing.GroupOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,8 @@ public final class ConfigurationSource {
     }
 
     private static Set<Setting<?>> reloadable() {
-        Set<Setting<?>> all = new HashSet<>(GroupOptions.all(GroupOptions.DEFAULT_STRATEGY));
+        Set<Setting<?>> all = new HashSet<>(OptionSettings.DEFAULTS);
+        all.remove(SharingSettings.ENABLED);
         all.add(SharingSettings.RULES);
         all.addAll(SecuritySettings.SECTION.settings());
         all.remove(SecuritySettings.FILTER_DELIVERIES);

@@ -2,8 +2,8 @@ package io.rotamq.server.explain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;

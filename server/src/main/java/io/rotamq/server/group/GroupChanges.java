@@ -1,5 +1,6 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -29,10 +30,8 @@ import java.util.Set;
  * which groups it left out.
  */
 record GroupChanges(GroupDirectory groups) {
-    /** These govern SUBSCRIBE, so a rule supplies them for both kinds. */
-    private static final Set<String> ADMISSION = Set.of("enabled", "max-members");
-
-    private static final Set<String> DURABLE_ONLY = Set.of("settle", "unmatched-keys");
+    private static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
+    private static final List<String> DURABLE_ONLY = GroupOption.keysIn(GroupOption.Scope.DURABLE);
     private static final Set<String> FAILURE_OPTIONS =
             Set.of("dead-letter-topic", "max-attempts", "on-reject");
     private static final String PAUSED = "paused";
@@ -83,7 +82,7 @@ record GroupChanges(GroupDirectory groups) {
         }
         if (paused
                 || groups.durable().containsKey(name)
-                || groups.settings(name).delivery().paused()) {
+                || groups.settings(name).get(GroupOption.PAUSED)) {
             set(name, Map.of(PAUSED, Boolean.toString(paused)));
         }
     }
@@ -218,7 +217,7 @@ record GroupChanges(GroupDirectory groups) {
             throw Refusals.of(e);
         }
         // The backlog from the time when the group was plain still follows its rule.
-        if (Boolean.FALSE.equals(paused) && groups.settings(name).delivery().paused()) {
+        if (Boolean.FALSE.equals(paused) && groups.settings(name).get(GroupOption.PAUSED)) {
             save(parse(withPatterns(name, Map.of(PAUSED, "false"))), true);
         }
         return warnings;
@@ -243,10 +242,7 @@ record GroupChanges(GroupDirectory groups) {
     /** A pattern matches itself, so it finds the settings of the groups that the rule is for. */
     private List<String> deadLetterWarnings(GroupName patterns) {
         GroupSettings settings = groups.settings(patterns);
-        List<String> warnings =
-                new ArrayList<>(
-                        DeadLetterProblems.warnings(
-                                settings.retry(), settings.delivery().onReject()));
+        List<String> warnings = new ArrayList<>(DeadLetterProblems.warnings(settings.options()));
         GroupProblems.unread(patterns, settings.retry().deadLetterTopic(), groups)
                 .map(Problem::line)
                 .ifPresent(warnings::add);

@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
-import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -118,12 +119,11 @@ final class GroupProblems {
                     "List, redrive or discard them with rotamq groups dead-letters " + argument);
         }
         if (!settlesExplicitly()) {
-            DeadLetterProblems.unused(group.retry(), group.onReject()).ifPresent(found::add);
+            DeadLetterProblems.unused(group.inForce()).ifPresent(found::add);
         }
         unread(group.name(), group.retry().deadLetterTopic(), groups).ifPresent(found::add);
         if (rejected > 0 && mayRejectByPuback()) {
-            DeadLetterProblems.discardsRejections(group.retry(), group.onReject())
-                    .ifPresent(found::add);
+            DeadLetterProblems.discardsRejections(group.inForce()).ifPresent(found::add);
         }
         return this;
     }
@@ -139,7 +139,7 @@ final class GroupProblems {
     private boolean settlesExplicitly() {
         SubscriptionStatus status = group.status();
         return status != null
-                && (status.definition().policy().settle() == DeliveryPolicy.Settle.EXPLICIT
+                && (status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
                         || status.jobs().consumers().stream()
                                 .anyMatch(JobStatus.ConsumerJobs::explicit));
     }

@@ -197,9 +197,7 @@ public final class GroupRoutes implements ApiModule {
         request.fields();
         GroupDirectory.Durable durable = groups.durable().get(name);
         RetryPolicy retry =
-                durable == null
-                        ? groups.settings(name).retry()
-                        : durable.subscription().policy().retry();
+                durable == null ? groups.settings(name).retry() : durable.subscription().retry();
         TopicName topic =
                 Objects.requireNonNullElseGet(
                         retry.deadLetterTopic(),

@@ -1,15 +1,15 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
-import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.Tally;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.sharing.SharingRules;
 import java.util.Arrays;
@@ -61,17 +61,16 @@ record GroupState(
     }
 
     boolean paused() {
-        return status == null ? settings.delivery().paused() : status.definition().paused();
+        return status == null ? settings.get(GroupOption.PAUSED) : status.definition().paused();
+    }
+
+    /** Of a durable group, only the options that a subscription stores count. */
+    GroupOptions inForce() {
+        return status == null ? settings.options() : status.definition().options();
     }
 
     RetryPolicy retry() {
-        return status == null ? settings.retry() : status.definition().policy().retry();
-    }
-
-    OnReject onReject() {
-        return status == null
-                ? settings.delivery().onReject()
-                : DeadLetterProblems.onReject(status.definition().policy());
+        return inForce().retry();
     }
 
     /** How many workers could be busy now. */
@@ -130,13 +129,7 @@ record GroupState(
     List<String> defaultLimits() {
         return Arrays.stream(BacklogLimit.values())
                 .filter(limit -> status == null && !settings.backlog().fixed().contains(limit))
-                .map(
-                        limit ->
-                                switch (limit) {
-                                    case MESSAGES -> "backlog.max-messages";
-                                    case BYTES -> "backlog.max-bytes";
-                                    case KEY_MESSAGES -> "backlog.max-lane-messages";
-                                })
+                .map(limit -> limit.option().key())
                 .toList();
     }
 

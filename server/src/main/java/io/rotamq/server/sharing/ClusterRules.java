@@ -1,7 +1,7 @@
 package io.rotamq.server.sharing;
 
 import io.rotamq.core.rule.Rule;
-import io.rotamq.core.rule.Rulebook;
+import io.rotamq.core.rule.RuleStore;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.sharing.SharingRule;
@@ -24,11 +24,11 @@ final class ClusterRules {
     /** Longer than the etcd client's own timeouts. */
     private static final long TIMEOUT_SECONDS = 20;
 
-    private final Rulebook book;
+    private final RuleStore ruleStore;
     private final String node;
 
-    ClusterRules(Rulebook book, String node) {
-        this.book = book;
+    ClusterRules(RuleStore ruleStore, String node) {
+        this.ruleStore = ruleStore;
         this.node = node;
     }
 
@@ -43,7 +43,7 @@ final class ClusterRules {
      * Starts from this node's stored rules, and runs {@code onChange} after each change in etcd.
      */
     void begin(List<SharingRule> stored, Runnable onChange) {
-        book.begin(
+        ruleStore.begin(
                 stored.stream()
                         .map(
                                 rule ->
@@ -57,7 +57,7 @@ final class ClusterRules {
 
     /** Null until etcd has answered. */
     @Nullable Parsed rules() {
-        List<Rule> all = book.rules();
+        List<Rule> all = ruleStore.rules();
         if (all == null) {
             return null;
         }
@@ -100,10 +100,10 @@ final class ClusterRules {
         return change(share, filter, present -> null);
     }
 
-    private boolean change(Glob share, Glob filter, Rulebook.Change change)
+    private boolean change(Glob share, Glob filter, RuleStore.Change change)
             throws UnconfirmedChangeException {
         Outcome outcome = new Outcome();
-        book.change(share.pattern(), filter.pattern(), change, outcome);
+        ruleStore.change(share.pattern(), filter.pattern(), change, outcome);
         String problem;
         try {
             return outcome.changed.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -127,7 +127,7 @@ final class ClusterRules {
     }
 
     /** Completed on the etcd client's thread. */
-    private final class Outcome implements Rulebook.Changed {
+    private final class Outcome implements RuleStore.Changed {
         final CompletableFuture<Boolean> changed = new CompletableFuture<>();
 
         @Override

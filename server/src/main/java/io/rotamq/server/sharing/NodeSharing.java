@@ -2,7 +2,8 @@ package io.rotamq.server.sharing;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.rule.Rulebook;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.rule.RuleStore;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.Origin;
@@ -40,12 +41,12 @@ public final class NodeSharing implements Sharing {
         this.configured = configured;
         this.rules = configured;
         this.stored = stored;
-        Rulebook book = node.rulebook();
+        RuleStore ruleStore = node.ruleStore();
         Cluster cluster = node.cluster();
         this.clusterRules =
-                book == null || cluster == null
+                ruleStore == null || cluster == null
                         ? null
-                        : new ClusterRules(book, cluster.ports().node());
+                        : new ClusterRules(ruleStore, cluster.ports().node());
     }
 
     /** Applies the configured rules and the stored runtime rules. Call before the shards start. */
@@ -148,12 +149,15 @@ public final class NodeSharing implements Sharing {
     /** A node ignores a whole rule that has an option which it does not know. */
     private void refuseIfUnreadable(SharingRule rule) throws ConfigurationException {
         Cluster cluster = node.cluster();
-        List<String> older = cluster == null ? List.of() : cluster.nodesBelow(1);
-        if (!older.isEmpty() && !rule.newerKeys().isEmpty()) {
-            throw ConfigurationException.at(
-                    new Origin.Request(),
-                    rule.newerKeys().getFirst(),
-                    "needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
+        for (GroupOption<?> option : rule.declarations()) {
+            List<String> older =
+                    cluster == null ? List.of() : cluster.nodesBelow(option.featureLevel());
+            if (!older.isEmpty()) {
+                throw ConfigurationException.at(
+                        new Origin.Request(),
+                        option.key(),
+                        "needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
+            }
         }
     }
 

@@ -288,7 +288,7 @@ public final class DeadLetterService {
         Optional<SubscriptionDefinition> durable =
                 streams.catalog().serving(group).flatMap(each -> each.subscription(group));
         return durable.isPresent()
-                ? durable.get().policy().deadLetterTopic()
+                ? durable.get().retry().deadLetterTopic()
                 : streams.host().routes().settingsOf(group).retry().deadLetterTopic();
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Catalog;
@@ -83,7 +84,7 @@ public final class GroupConversion {
             throw StreamException.conflict(
                     group + " is durable already, in stream " + serving.get().name());
         }
-        if (settings.delivery().paused()) {
+        if (settings.get(GroupOption.PAUSED)) {
             throw StreamException.conflict(
                     group
                             + " is paused, so its members cannot finish its backlog; resume it"
@@ -92,7 +93,8 @@ public final class GroupConversion {
         Optional<StreamDefinition> covering = catalog.covering(group.filter());
         StreamDefinition stream =
                 covering.isPresent() ? checkExisting(covering.get()) : newStream(catalog);
-        Map<String, Object> options = new LinkedHashMap<>(StreamOptions.describe(settings));
+        Map<String, Object> options =
+                new LinkedHashMap<>(StreamOptions.describe(settings.options()));
         options.put("share", String.valueOf(group.shareName()));
         options.put("filter", group.filter().toString());
         options.put("type", Equivalence.typeOf(settings.choice().strategy()).label());

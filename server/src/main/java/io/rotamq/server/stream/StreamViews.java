@@ -8,7 +8,7 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.server.api.PropertyViews;
 import io.rotamq.server.config.settings.StreamOptions;
 import java.nio.ByteBuffer;

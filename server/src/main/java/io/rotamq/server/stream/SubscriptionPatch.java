@@ -1,5 +1,6 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -68,7 +69,10 @@ final class SubscriptionPatch {
                     case "initial-pick" -> "only the plain strategy sticky has it";
                     case "partitions", "retention" -> "is an option of the stream";
                     case "paused" -> "use pause and resume";
-                    default -> null;
+                    default ->
+                            GroupOption.keysIn(GroupOption.Scope.PLAIN).contains(name)
+                                    ? "only plain groups have this option"
+                                    : null;
                 };
         if (reason != null) {
             throw StreamException.invalid(name + ": " + reason);

@@ -9,8 +9,8 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
 
@@ -37,7 +37,7 @@ public final class DeadLetters {
 
     private void load(Delivery delivery, Failure failure) {
         PartitionDispatcher dispatcher = delivery.dispatcher;
-        TopicName topic = context.policy().deadLetterTopic();
+        TopicName topic = context.options().retry().deadLetterTopic();
         if (dispatcher.isClosed() || !dispatcher.isRetained(delivery.offset)) {
             dispatcher.finish(delivery);
             return;

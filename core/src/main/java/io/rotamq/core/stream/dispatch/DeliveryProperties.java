@@ -3,8 +3,8 @@ package io.rotamq.core.stream.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
 
 /** Adds the user properties that tell a consumer where a message is in its stream. */

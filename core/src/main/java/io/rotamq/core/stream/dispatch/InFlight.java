@@ -3,9 +3,10 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
@@ -146,7 +147,7 @@ final class InFlight {
                 delivery.key != null || context.definition().type() == SubscriptionType.SHARED;
         dispatcher.retries.releaseAfter(
                 delivery,
-                afterTimeout && passable ? context.policy().retry().delayAfter(deliveries) : 0);
+                afterTimeout && passable ? context.options().retry().delayAfter(deliveries) : 0);
     }
 
     private void unsent(Delivery delivery) {
@@ -159,7 +160,7 @@ final class InFlight {
 
     private void rejected(Delivery delivery) {
         context.count(SubscriptionCounter.REJECTED);
-        switch (context.policy().onReject()) {
+        switch (context.options().get(GroupOption.ON_REJECT)) {
             case DISCARD -> {
                 context.drop(
                         SubscriptionCounter.DISCARDED,
@@ -181,8 +182,8 @@ final class InFlight {
             return;
         }
         int failures = dispatcher.reader.cursor.endAttempt(delivery.offset, true).failures();
-        DeliveryPolicy policy = context.policy();
-        if (result.kind() == JobResult.Kind.DEAD || policy.retry().isExhausted(failures)) {
+        GroupOptions options = context.options();
+        if (result.kind() == JobResult.Kind.DEAD || options.retry().isExhausted(failures)) {
             giveUp(delivery, failures, reason, result);
             return;
         }
@@ -196,8 +197,8 @@ final class InFlight {
         }
         long backOff =
                 reason == FailureReason.DISCONNECTED
-                        ? policy.retry().delayAfter(failures)
-                        : policy.backOff(failures);
+                        ? options.retry().delayAfter(failures)
+                        : options.backOff(failures);
         dispatcher.retries.releaseAfter(
                 delivery, result.delay() == JobResult.BACK_OFF ? backOff : result.delay());
     }

@@ -1,7 +1,8 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.stream.model.DeliveryPolicy;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -205,7 +206,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     private boolean skipsUnowned() {
         return !context.consumers.all().isEmpty()
                 && !context.definition().paused()
-                && context.policy().unmatchedKeys() == DeliveryPolicy.UnmatchedKeys.SKIP;
+                && context.options().get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
     }
 
     private void begin(KeyQueue queue, StreamRecord record) {

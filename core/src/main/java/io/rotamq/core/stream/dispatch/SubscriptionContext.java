@@ -3,8 +3,8 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -72,8 +72,8 @@ final class SubscriptionContext implements LogSubject {
         definition = next;
     }
 
-    DeliveryPolicy policy() {
-        return definition.policy();
+    GroupOptions options() {
+        return definition.options();
     }
 
     void readClocks() {

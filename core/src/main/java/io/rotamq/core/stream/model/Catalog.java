@@ -151,7 +151,7 @@ public final class Catalog {
     public static List<TopicName> deadLetterTopics(StreamDefinition stream) {
         List<TopicName> topics = new ArrayList<>();
         for (SubscriptionDefinition subscription : stream.subscriptions()) {
-            TopicName topic = subscription.policy().deadLetterTopic();
+            TopicName topic = subscription.retry().deadLetterTopic();
             if (topic != null) {
                 topics.add(topic);
             }

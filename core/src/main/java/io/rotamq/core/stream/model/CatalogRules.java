@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -78,9 +80,9 @@ final class CatalogRules {
                             + " topics "
                             + stream.topics());
         }
-        TopicName deadLetters = subscription.policy().deadLetterTopic();
+        TopicName deadLetters = subscription.retry().deadLetterTopic();
         if (deadLetters == null
-                && subscription.policy().onReject() == DeliveryPolicy.OnReject.DEAD_LETTER) {
+                && subscription.get(GroupOption.ON_REJECT) == OnReject.DEAD_LETTER) {
             throw invalid(stream, group + ": on-reject dead_letter needs a dead-letter-topic");
         }
         if (deadLetters != null && RESERVED.matcher(deadLetters.toString()).matches()) {

@@ -1,16 +1,18 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable subscription does with a message that is not acknowledged.
+ * Kept so that released modules still link.
  *
- * @param retryDelay milliseconds after the first rejection or timeout; doubles with each further
- *     one
- * @param maxInflight unfinished jobs per consumer; 0 for the size of its session's window
+ * @deprecated use {@link GroupOptions}
  */
+@Deprecated
 public record DeliveryPolicy(
         RetryPolicy retry,
         long retryDelay,
@@ -18,45 +20,52 @@ public record DeliveryPolicy(
         UnmatchedKeys unmatchedKeys,
         int maxInflight,
         Settle settle) {
-    public static final DeliveryPolicy DEFAULTS =
-            new DeliveryPolicy(RetryPolicy.DEFAULTS, 100, OnReject.DISCARD, UnmatchedKeys.SKIP);
+    public static final DeliveryPolicy DEFAULTS = of(GroupOptions.DEFAULTS);
 
-    /** What a negative PUBACK does; MQTT asks for discarding [MQTT-4.8.2-6]. */
     public enum OnReject {
         DISCARD,
         REDELIVER,
         DEAD_LETTER
     }
 
-    /** What happens to a key that no connected consumer's filter matches. */
     public enum UnmatchedKeys {
         SKIP,
         HOLD
     }
 
-    /** What ends the jobs of consumers that do not ask for explicit settlement themselves. */
     public enum Settle {
         PUBACK,
         EXPLICIT
     }
 
-    /** With the session's window, and settlement by PUBACK. */
     public DeliveryPolicy(
             RetryPolicy retry, long retryDelay, OnReject onReject, UnmatchedKeys unmatchedKeys) {
         this(retry, retryDelay, onReject, unmatchedKeys, 0, Settle.PUBACK);
-    }
-
-    public DeliveryPolicy with(int newMaxInflight, Settle newSettle) {
-        return new DeliveryPolicy(
-                retry, retryDelay, onReject, unmatchedKeys, newMaxInflight, newSettle);
     }
 
     public @Nullable TopicName deadLetterTopic() {
         return retry.deadLetterTopic();
     }
 
-    /** Milliseconds until the next attempt after so many rejections or timeouts. */
-    public long backOff(int failures) {
-        return retry.backOff(retryDelay, failures);
+    static DeliveryPolicy of(GroupOptions options) {
+        return new DeliveryPolicy(
+                options.retry(),
+                options.get(GroupOption.RETRY_DELAY),
+                OnReject.valueOf(options.get(GroupOption.ON_REJECT).name()),
+                UnmatchedKeys.valueOf(options.get(GroupOption.UNMATCHED_KEYS).name()),
+                options.get(GroupOption.MAX_INFLIGHT),
+                Settle.valueOf(options.get(GroupOption.SETTLE).name()));
+    }
+
+    GroupOptions options() {
+        return GroupOptions.DEFAULTS
+                .with(retry)
+                .with(GroupOption.RETRY_DELAY, retryDelay)
+                .with(GroupOption.ON_REJECT, GroupSettings.OnReject.valueOf(onReject.name()))
+                .with(
+                        GroupOption.UNMATCHED_KEYS,
+                        GroupSettings.UnmatchedKeys.valueOf(unmatchedKeys.name()))
+                .with(GroupOption.MAX_INFLIGHT, maxInflight)
+                .with(GroupOption.SETTLE, GroupSettings.Settle.valueOf(settle.name()));
     }
 }

@@ -1,5 +1,8 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 
@@ -8,6 +11,8 @@ import io.rotamq.mqtt.topic.TopicFilter;
  *
  * @param id names its cursors; 0 until the catalog assigns it
  * @param start where it begins when it is created
+ * @param options those {@linkplain GroupOption#OF_SUBSCRIPTIONS of subscriptions}; the others have
+ *     their defaults
  */
 public record SubscriptionDefinition(
         long id,
@@ -15,8 +20,39 @@ public record SubscriptionDefinition(
         TopicFilter filter,
         SubscriptionType type,
         Position start,
-        DeliveryPolicy policy,
+        GroupOptions options,
         boolean paused) {
+    /**
+     * @deprecated pass {@link GroupOptions}
+     */
+    @Deprecated
+    public SubscriptionDefinition(
+            long id,
+            String share,
+            TopicFilter filter,
+            SubscriptionType type,
+            Position start,
+            DeliveryPolicy policy,
+            boolean paused) {
+        this(id, share, filter, type, start, policy.options(), paused);
+    }
+
+    /**
+     * @deprecated use {@link #options}
+     */
+    @Deprecated
+    public DeliveryPolicy policy() {
+        return DeliveryPolicy.of(options);
+    }
+
+    public <T> T get(GroupOption<T> option) {
+        return options.get(option);
+    }
+
+    public RetryPolicy retry() {
+        return options.retry();
+    }
+
     public SubscriptionFilter group() {
         return new SubscriptionFilter(share, filter);
     }
@@ -26,18 +62,18 @@ public record SubscriptionDefinition(
     }
 
     public SubscriptionDefinition withPaused(boolean value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, policy, value);
+        return new SubscriptionDefinition(id, share, filter, type, start, options, value);
     }
 
-    public SubscriptionDefinition withPolicy(DeliveryPolicy value) {
+    public SubscriptionDefinition withOptions(GroupOptions value) {
         return new SubscriptionDefinition(id, share, filter, type, start, value, paused);
     }
 
     SubscriptionDefinition withStart(Position value) {
-        return new SubscriptionDefinition(id, share, filter, type, value, policy, paused);
+        return new SubscriptionDefinition(id, share, filter, type, value, options, paused);
     }
 
     SubscriptionDefinition withId(long value) {
-        return new SubscriptionDefinition(value, share, filter, type, start, policy, paused);
+        return new SubscriptionDefinition(value, share, filter, type, start, options, paused);
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.stream.model.UserProperties;
 import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.MatchedSubscription;
 import io.rotamq.core.trace.TraceEvent.Copy;
@@ -12,6 +11,7 @@ import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.ApiException;

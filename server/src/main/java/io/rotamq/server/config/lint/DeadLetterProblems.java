@@ -1,8 +1,10 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RetryPolicy;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.List;
@@ -15,7 +17,9 @@ public final class DeadLetterProblems {
     private DeadLetterProblems() {}
 
     /** No failure leads to the topic. */
-    public static Optional<Problem> unused(RetryPolicy retry, OnReject onReject) {
+    public static Optional<Problem> unused(GroupOptions options) {
+        RetryPolicy retry = options.retry();
+        OnReject onReject = options.get(GroupOption.ON_REJECT);
         if (retry.deadLetterTopic() == null
                 || retry.maximumAttempts() > 0
                 || onReject == OnReject.DEAD_LETTER) {
@@ -35,7 +39,9 @@ public final class DeadLetterProblems {
                                 : "Set max-attempts, or set on-reject to dead_letter"));
     }
 
-    public static Optional<Problem> discardsRejections(RetryPolicy retry, OnReject onReject) {
+    public static Optional<Problem> discardsRejections(GroupOptions options) {
+        RetryPolicy retry = options.retry();
+        OnReject onReject = options.get(GroupOption.ON_REJECT);
         if (retry.deadLetterTopic() == null || onReject != OnReject.DISCARD) {
             return Optional.empty();
         }
@@ -49,32 +55,21 @@ public final class DeadLetterProblems {
     }
 
     /** The warning for options that have just been set; at most one. */
-    public static List<String> warnings(RetryPolicy retry, OnReject onReject) {
-        return unused(retry, onReject)
-                .or(() -> discardsRejections(retry, onReject))
-                .map(Problem::line)
-                .stream()
+    public static List<String> warnings(GroupOptions options) {
+        return unused(options).or(() -> discardsRejections(options)).map(Problem::line).stream()
                 .toList();
     }
 
     /** The same for a durable group, whose members may give jobs up themselves. */
     public static List<String> warnings(SubscriptionStatus status) {
-        DeliveryPolicy policy = status.definition().policy();
-        return settlesOnlyExplicitly(status)
-                ? List.of()
-                : warnings(policy.retry(), onReject(policy));
+        return settlesOnlyExplicitly(status) ? List.of() : warnings(status.definition().options());
     }
 
     /** Whether the group requires explicit settlement, or has members and all of them use it. */
     public static boolean settlesOnlyExplicitly(SubscriptionStatus status) {
         List<JobStatus.ConsumerJobs> members = status.jobs().consumers();
-        return status.definition().policy().settle() == DeliveryPolicy.Settle.EXPLICIT
+        return status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
                 || (!members.isEmpty()
                         && members.stream().allMatch(JobStatus.ConsumerJobs::explicit));
-    }
-
-    /** A durable group's action, as a plain group names it. */
-    public static OnReject onReject(DeliveryPolicy policy) {
-        return OnReject.valueOf(policy.onReject().name());
     }
 }

@@ -1,7 +1,8 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -18,7 +19,7 @@ import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.config.settings.SessionSettings;
 import io.rotamq.server.config.settings.Settings;
 import io.rotamq.server.config.settings.StreamSettings;
-import io.rotamq.server.config.sharing.RetryOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingSettings;
 import io.rotamq.server.text.Tokens;
@@ -148,18 +149,20 @@ public final class Lint {
     private void deadLetters(Configuration configuration) throws ConfigurationException {
         unusedDeadLetterTopic(values)
                 .filter(_ -> values.get(SharingSettings.RULES).isEmpty())
-                .ifPresent(warning -> values.warn(RetryOptions.DEAD_LETTER_TOPIC, warning));
+                .ifPresent(
+                        warning ->
+                                values.warn(
+                                        OptionSettings.of(GroupOption.DEAD_LETTER_TOPIC), warning));
         for (RawValue.Entry entry : values.get(SharingSettings.RULES)) {
-            if (entry.assigned().containsKey(RetryOptions.DEAD_LETTER_TOPIC)) {
+            if (entry.assigned().containsKey(OptionSettings.of(GroupOption.DEAD_LETTER_TOPIC))) {
                 unusedDeadLetterTopic(values.with(entry.assigned()))
                         .ifPresent(warning -> values.warn(entry, warning));
             }
         }
         for (StreamDefinition stream : configuration.streams().declared()) {
             for (SubscriptionDefinition each : stream.subscriptions()) {
-                DeliveryPolicy policy = each.policy();
-                DeadLetterProblems.unused(policy.retry(), DeadLetterProblems.onReject(policy))
-                        .filter(_ -> policy.settle() != DeliveryPolicy.Settle.EXPLICIT)
+                DeadLetterProblems.unused(each.options())
+                        .filter(_ -> each.get(GroupOption.SETTLE) != Settle.EXPLICIT)
                         .ifPresent(
                                 problem ->
                                         values.warn(
@@ -170,9 +173,7 @@ public final class Lint {
     }
 
     private static Optional<String> unusedDeadLetterTopic(Values scope) {
-        return DeadLetterProblems.unused(
-                        RetryOptions.policy(scope), scope.get(RetryOptions.ON_REJECT))
-                .map(Problem::line);
+        return DeadLetterProblems.unused(OptionSettings.read(scope)).map(Problem::line);
     }
 
     private void exposedAdmin(Listener admin, AdminAccess access) {

@@ -1,9 +1,10 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.config.parser.Schema;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.sharing.GroupOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingSettings;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,9 @@ public final class Settings {
     private static final Map<String, Setting<?>> ALIASES =
             Map.of(
                     "mqtt.shared_subscription", SharingSettings.ENABLED,
-                    "mqtt.shared_subscription_strategy", GroupOptions.DEFAULT_STRATEGY,
-                    "mqtt.shared_subscription_initial_sticky_pick", GroupOptions.INITIAL_PICK);
+                    "mqtt.shared_subscription_strategy", OptionSettings.DEFAULT_STRATEGY,
+                    "mqtt.shared_subscription_initial_sticky_pick",
+                            OptionSettings.of(GroupOption.INITIAL_PICK));
 
     public static final Schema SCHEMA = Schema.withAliases(ALL, ALIASES);
 

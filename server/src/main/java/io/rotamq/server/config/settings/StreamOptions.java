@@ -1,8 +1,8 @@
 package io.rotamq.server.config.settings;
 
-import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.model.DeliveryPolicy;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -22,7 +22,7 @@ import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.config.parser.YamlText;
-import io.rotamq.server.config.sharing.RetryOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The options of streams and durable subscriptions: the same keys and values in the file and in the
@@ -59,50 +60,14 @@ public final class StreamOptions {
                     "How messages are divided among consumers.");
     private static final Setting<Position> START =
             Setting.of("start", new PositionType(), "earliest", "Where a new subscription begins.");
-    private static final Setting<Duration> RETRY_DELAY =
-            Setting.of(
-                    "retry-delay",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofHours(1)),
-                    "100ms",
-                    "The delay after a first rejection or timeout; it doubles each time.");
-    private static final Setting<DeliveryPolicy.OnReject> ON_REJECT =
-            Setting.of(
-                    "on-reject",
-                    ValueTypes.choice(DeliveryPolicy.OnReject.class),
-                    "discard",
-                    "What a negative PUBACK does.");
-    private static final Setting<DeliveryPolicy.UnmatchedKeys> UNMATCHED_KEYS =
-            Setting.of(
-                    "unmatched-keys",
-                    ValueTypes.choice(DeliveryPolicy.UnmatchedKeys.class),
-                    "skip",
-                    "What happens to a key that no connected consumer's filter matches.");
-
-    private static final Setting<DeliveryPolicy.Settle> SETTLE =
-            Setting.of(
-                    "settle",
-                    ValueTypes.choice(DeliveryPolicy.Settle.class),
-                    "puback",
-                    "`explicit`: every member ends its jobs by a publish, and MQTT 3 members are"
-                            + " refused.");
 
     private static final Schema SUBSCRIPTION =
             Schema.ofEntry(
                     "sharing.",
-                    List.of(
-                            SHARE,
-                            FILTER,
-                            TYPE,
-                            START,
-                            RetryOptions.ACK_TIMEOUT,
-                            RetryOptions.MAX_ATTEMPTS,
-                            RETRY_DELAY,
-                            RetryOptions.MAX_RETRY_DELAY,
-                            ON_REJECT,
-                            RetryOptions.DEAD_LETTER_TOPIC,
-                            UNMATCHED_KEYS,
-                            RetryOptions.MAX_INFLIGHT,
-                            SETTLE));
+                    Stream.concat(
+                                    Stream.of(SHARE, FILTER, TYPE, START),
+                                    OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS).stream())
+                            .toList());
 
     private static final Setting<String> NAME =
             Setting.of(
@@ -239,16 +204,14 @@ public final class StreamOptions {
             throw values.conflict(
                     FILTER, ValueTypes.quoted(values.get(FILTER)) + " is not a topic filter");
         }
-        DeliveryPolicy policy =
-                new DeliveryPolicy(
-                        RetryOptions.policy(values),
-                        values.get(RETRY_DELAY).toMillis(),
-                        values.get(ON_REJECT),
-                        values.get(UNMATCHED_KEYS),
-                        values.get(RetryOptions.MAX_INFLIGHT),
-                        values.get(SETTLE));
         return new SubscriptionDefinition(
-                0, values.get(SHARE), filter, values.get(TYPE), values.get(START), policy, false);
+                0,
+                values.get(SHARE),
+                filter,
+                values.get(TYPE),
+                values.get(START),
+                OptionSettings.read(values),
+                false);
     }
 
     /** The options of a stream, without its subscriptions, in the form of a request. */
@@ -271,32 +234,18 @@ public final class StreamOptions {
 
     /** The options of a subscription in the form of a request. */
     public static Map<String, Object> describe(SubscriptionDefinition subscription) {
-        DeliveryPolicy policy = subscription.policy();
         Map<String, Object> options = new LinkedHashMap<>();
         options.put(SHARE.key(), subscription.share());
         options.put(FILTER.key(), subscription.filter().toString());
         options.put(TYPE.key(), subscription.type().label());
         options.put(START.key(), subscription.start().toString());
-        options.putAll(RetryOptions.describe(policy.retry()));
-        options.put(
-                RETRY_DELAY.key(), RETRY_DELAY.type().show(Duration.ofMillis(policy.retryDelay())));
-        options.put(ON_REJECT.key(), ON_REJECT.type().show(policy.onReject()));
-        options.put(UNMATCHED_KEYS.key(), UNMATCHED_KEYS.type().show(policy.unmatchedKeys()));
-        options.put("max-inflight", policy.maxInflight());
-        options.put(SETTLE.key(), SETTLE.type().show(policy.settle()));
+        options.putAll(describe(subscription.options()));
         return options;
     }
 
-    /** The options of a plain group that a subscription has too, in the form of a request. */
-    public static Map<String, Object> describe(GroupSettings plain) {
-        Map<String, Object> options = new LinkedHashMap<>(RetryOptions.describe(plain.retry()));
-        options.put(
-                RETRY_DELAY.key(),
-                RETRY_DELAY.type().show(Duration.ofMillis(plain.delivery().retryDelay())));
-        options.put(
-                ON_REJECT.key(), RetryOptions.ON_REJECT.type().show(plain.delivery().onReject()));
-        options.put("max-inflight", plain.delivery().maximumInflight());
-        return options;
+    /** The options that a subscription stores, in the form of a request. */
+    public static Map<String, Object> describe(GroupOptions options) {
+        return OptionSettings.describe(options, GroupOption.OF_SUBSCRIPTIONS);
     }
 
     /** A key rule as a request gives it. */

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.sharing;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.Origin;
@@ -39,11 +40,9 @@ public final class SharingRule {
     static final Schema SCHEMA =
             Schema.ofEntry(
                     PREFIX,
-                    Stream.of(
-                                    PATTERNS,
-                                    GroupOptions.all(GroupOptions.STRATEGY),
-                                    List.of(RetryOptions.PAUSED, GroupOptions.ENABLED))
-                            .<Setting<?>>flatMap(List::stream)
+                    Stream.concat(
+                                    PATTERNS.stream(),
+                                    OptionSettings.of(OptionSettings.OF_RULES).stream())
                             .toList());
 
     private final String name;
@@ -82,17 +81,12 @@ public final class SharingRule {
 
     /** The keys of a rule's options, without {@code share} and {@code filter}. */
     public static List<String> keys() {
-        return SCHEMA.settings().entrySet().stream()
-                .filter(each -> !PATTERNS.contains(each.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+        return OptionSettings.OF_RULES.stream().map(GroupOption::key).toList();
     }
 
     /** Whether it sets no option. */
     public boolean isEmpty() {
-        return SCHEMA.settings().values().stream()
-                .noneMatch(
-                        setting -> explicitOptions.isSet(setting) && !PATTERNS.contains(setting));
+        return declarations().isEmpty();
     }
 
     /** Its name in messages: {@code sharing.rules[2]}. */
@@ -142,14 +136,10 @@ public final class SharingRule {
         return runtime(kept);
     }
 
-    /** The keys that it sets which nodes below feature level 1 cannot read. */
-    public List<String> newerKeys() {
-        return SCHEMA.settings().entrySet().stream()
-                .filter(
-                        each ->
-                                RetryOptions.SINCE_LEVEL_1.contains(each.getValue())
-                                        && explicitOptions.isSet(each.getValue()))
-                .map(Map.Entry::getKey)
+    /** The options that it sets. */
+    public List<GroupOption<?>> declarations() {
+        return OptionSettings.OF_RULES.stream()
+                .filter(option -> explicitOptions.isSet(OptionSettings.of(option)))
                 .toList();
     }
 
@@ -165,31 +155,14 @@ public final class SharingRule {
                 .forEach(
                         (key, setting) -> {
                             if (explicitOptions.isSet(setting)) {
-                                put(all, key, shown(setting));
+                                OptionSettings.put(all, key, shown(setting));
                             }
                         });
         return all;
     }
 
     private <T> Object shown(Setting<T> setting) {
-        T value = explicitOptions.get(setting);
-        return value instanceof Integer || value instanceof Boolean
-                ? value
-                : setting.type().show(value);
-    }
-
-    private static void put(Map<String, Object> into, String key, Object value) {
-        int dot = key.indexOf('.');
-        if (dot < 0) {
-            into.put(key, value);
-            return;
-        }
-        @SuppressWarnings("unchecked") // nothing else is put under the name of a section
-        Map<String, Object> section =
-                (Map<String, Object>)
-                        into.computeIfAbsent(
-                                key.substring(0, dot), name -> new LinkedHashMap<String, Object>());
-        section.put(key.substring(dot + 1), value);
+        return OptionSettings.json(setting, explicitOptions.get(setting));
     }
 
     /** The options that it sets, as text that {@link #runtime} parses to an equal rule. */

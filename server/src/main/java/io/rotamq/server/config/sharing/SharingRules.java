@@ -1,6 +1,8 @@
 package io.rotamq.server.config.sharing;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.SharingPermission;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
@@ -8,6 +10,7 @@ import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.parser.RawValue;
 import io.rotamq.server.config.parser.Values;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -17,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,17 +39,10 @@ public final class SharingRules {
     private final @Nullable SharingRule runtimeDefault;
 
     private final Values defaultValues;
-    private final Resolved defaults;
+    private final GroupSettings defaults;
 
     /** Each rule by itself over the default, computed once because every new group needs it. */
-    private final IdentityHashMap<SharingRule, Resolved> resolved = new IdentityHashMap<>();
-
-    private record Resolved(GroupSettings settings, boolean enabled) {
-        static Resolved of(Values values, String label) {
-            return new Resolved(
-                    GroupOptions.settings(values, label), values.get(GroupOptions.ENABLED));
-        }
-    }
+    private final IdentityHashMap<SharingRule, GroupSettings> resolved = new IdentityHashMap<>();
 
     private SharingRules(
             Values configured,
@@ -58,23 +55,23 @@ public final class SharingRules {
         this.runtimeDefault = runtimeDefault;
         this.defaultValues = runtimeDefault == null ? configured : runtimeDefault.over(configured);
         this.defaults =
-                Resolved.of(
+                settings(
                         defaultValues,
                         runtimeDefault == null ? "default" : "default, changed while running");
         Stream.concat(this.runtime.stream(), this.file.stream())
                 .forEach(
                         rule ->
                                 resolved.put(
-                                        rule, Resolved.of(rule.over(defaultValues), rule.label())));
+                                        rule, settings(rule.over(defaultValues), rule.label())));
     }
 
     static SharingRules of(Values values, List<RawValue.Entry> entries)
             throws ConfigurationException {
-        RetryOptions.check(values);
+        OptionSettings.check(values);
         List<SharingRule> rules = new ArrayList<>();
         for (RawValue.Entry entry : entries) {
             SharingRule rule = SharingRule.of(entry);
-            RetryOptions.check(rule.over(values));
+            OptionSettings.check(rule.over(values));
             rules.add(rule);
         }
         return new SharingRules(values, rules, List.of(), null);
@@ -82,17 +79,23 @@ public final class SharingRules {
 
     /** The settings of a group. */
     public GroupSettings settingsOf(String shareName, String topicFilter) {
-        return resolve(shareName, topicFilter).settings();
-    }
-
-    private Resolved resolve(String shareName, String topicFilter) {
         List<SharingRule> layers = layers(shareName, topicFilter);
         if (layers.size() > 1) {
-            return Resolved.of(values(layers), layers.getFirst().label());
+            return settings(values(layers), layers.getFirst().label());
         }
         return layers.isEmpty()
                 ? defaults
                 : Objects.requireNonNull(resolved.get(layers.getFirst()));
+    }
+
+    private static GroupSettings settings(Values values, String label) {
+        // An overflow policy that is set applies at the default limits too.
+        boolean all = values.isSet(OptionSettings.of(GroupOption.OVERFLOW));
+        Set<BacklogLimit> fixed =
+                Arrays.stream(BacklogLimit.values())
+                        .filter(limit -> all || values.isSet(OptionSettings.of(limit.option())))
+                        .collect(Collectors.toUnmodifiableSet());
+        return GroupSettings.of(label, OptionSettings.read(values), fixed);
     }
 
     private Values values(List<SharingRule> layers) {
@@ -113,23 +116,26 @@ public final class SharingRules {
 
     /** Whether a rule or the default states the group's {@code on-reject}. */
     public boolean setsOnReject(String shareName, String topicFilter) {
-        return values(layers(shareName, topicFilter)).isSet(RetryOptions.ON_REJECT);
+        return values(layers(shareName, topicFilter))
+                .isSet(OptionSettings.of(GroupOption.ON_REJECT));
     }
 
     /** Whether clients may join a group that no rule matches. */
     public boolean enabledByDefault() {
-        return defaults.enabled();
+        return defaults.get(GroupOption.ENABLED);
     }
 
     public SharingPermission permission() {
         return new SharingPermission(
-                defaults.enabled() || resolved.values().stream().anyMatch(Resolved::enabled),
+                enabledByDefault()
+                        || resolved.values().stream()
+                                .anyMatch(each -> each.get(GroupOption.ENABLED)),
                 this::enabled);
     }
 
     /** Whether clients may join a group. */
     public boolean enabled(String shareName, String topicFilter) {
-        return resolve(shareName, topicFilter).enabled();
+        return settingsOf(shareName, topicFilter).get(GroupOption.ENABLED);
     }
 
     /** The strongest rule that applies to a group; empty if the default does. */
@@ -139,7 +145,7 @@ public final class SharingRules {
 
     /** The settings of a group that no rule matches. */
     public GroupSettings defaults() {
-        return defaults.settings();
+        return defaults;
     }
 
     /** The rules of the file, in its order. */
@@ -188,7 +194,7 @@ public final class SharingRules {
      */
     public void check(SharingRule rule, boolean merged) throws ConfigurationException {
         SharingRules next = with(rule, merged);
-        RetryOptions.check(
+        OptionSettings.check(
                 next.values(
                         rule.isDefault()
                                 ? List.of()
@@ -281,7 +287,10 @@ public final class SharingRules {
 
     /** The settings, with the keys and value syntax of a rule; {@code backlog} is a nested map. */
     public static Map<String, Object> describe(GroupSettings settings) {
-        return GroupOptions.describe(settings);
+        Map<String, Object> options =
+                OptionSettings.describe(settings.options(), OptionSettings.OF_RULES);
+        options.remove(GroupOption.ENABLED.key());
+        return options;
     }
 
     // Rule sets are equal if they resolve every group alike.

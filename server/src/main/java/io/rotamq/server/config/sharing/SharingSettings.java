@@ -1,5 +1,6 @@
 package io.rotamq.server.config.sharing;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.RawValue;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param enabled whether they are available
  */
 public record SharingSettings(boolean enabled, SharingRules rules) {
-    public static final Setting<Boolean> ENABLED = GroupOptions.ENABLED;
+    public static final Setting<Boolean> ENABLED = OptionSettings.of(GroupOption.ENABLED);
     public static final Setting<List<RawValue.Entry>> RULES =
             Setting.of(
                     "sharing.rules",
@@ -29,12 +30,7 @@ public record SharingSettings(boolean enabled, SharingRules rules) {
             new Section(
                     "Sharing",
                     "",
-                    Stream.of(
-                                    List.of(ENABLED),
-                                    GroupOptions.all(GroupOptions.DEFAULT_STRATEGY),
-                                    List.of(RULES))
-                            .<Setting<?>>flatMap(List::stream)
-                            .toList());
+                    Stream.concat(OptionSettings.DEFAULTS.stream(), Stream.of(RULES)).toList());
 
     public static SharingSettings of(Values values) throws ConfigurationException {
         return new SharingSettings(values.get(ENABLED), SharingRules.of(values, values.get(RULES)));

@@ -3,11 +3,12 @@ package io.rotamq.server.config.settings;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.Configurations;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.sharing.GroupOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -283,7 +284,7 @@ class SettingsTest {
     void haveVariablesOfTheirOwn() {
         assertThat(Settings.ALL).extracting(Setting::variable).doesNotHaveDuplicates();
         assertThat(Listeners.MQTT_PORT.variable()).isEqualTo("ROTAMQ_MQTT_PORT");
-        assertThat(GroupOptions.BACKLOG_HIGH_WATER.variable())
+        assertThat(OptionSettings.of(GroupOption.HIGH_WATER).variable())
                 .isEqualTo("ROTAMQ_SHARING_BACKLOG_HIGH_WATER");
     }
 

@@ -3,6 +3,7 @@ package io.rotamq.server.config.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.InitialPick;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
@@ -109,7 +110,7 @@ class SharingRulesTest {
         RoutingKey read = sharing("sharing.key: " + text).defaults().choice().key();
 
         assertThat(read).hasToString(key);
-        assertThat(GroupOptions.KEY.type().show(read)).isEqualTo(text);
+        assertThat(OptionSettings.of(GroupOption.KEY).type().show(read)).isEqualTo(text);
     }
 
     @ParameterizedTest

@@ -1,0 +1,288 @@
+package io.rotamq.core.port;
+
+import static io.rotamq.core.port.GroupOption.Scope.ADMISSION;
+import static io.rotamq.core.port.GroupOption.Scope.BOTH;
+import static io.rotamq.core.port.GroupOption.Scope.CONVERTED;
+import static io.rotamq.core.port.GroupOption.Scope.DURABLE;
+import static io.rotamq.core.port.GroupOption.Scope.PLAIN;
+
+import io.rotamq.core.port.GroupSettings.InitialPick;
+import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.GroupSettings.Overflow;
+import io.rotamq.core.port.GroupSettings.Settle;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
+import io.rotamq.core.port.OptionType.Count;
+import io.rotamq.core.port.OptionType.Millis;
+import io.rotamq.core.port.OptionType.OneOf;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The one declaration of each option of a group. Settings, rules, subscriptions and their stored
+ * form, flags, the API's schema, the dashboard's forms and the reference page derive from it.
+ *
+ * @param index its place among the declarations, which is the order in which options are shown
+ * @param featureLevel what every node needs before a runtime rule may set it
+ * @param label its name in a form
+ * @param help Markdown. Flags and forms show the first sentence, and the last if it begins with
+ *     "0:"
+ */
+@Internal
+public record GroupOption<T>(
+        int index,
+        String key,
+        Scope scope,
+        OptionType<T> type,
+        T defaultValue,
+        int featureLevel,
+        String label,
+        String help) {
+
+    /** The kinds of group that take an option. */
+    public enum Scope {
+        PLAIN,
+        DURABLE,
+        BOTH,
+        /** Both, from a rule, because it governs SUBSCRIBE. */
+        ADMISSION,
+        /** Both, but a durable group has it as its type, its stream's key or its state. */
+        CONVERTED
+    }
+
+    private static final List<GroupOption<?>> DECLARED = new ArrayList<>();
+    private static final long HOUR = 3_600_000;
+    private static final Count MESSAGES = new Count(1, 100_000_000);
+
+    public static final GroupOption<StrategyName> STRATEGY =
+            option(
+                            "strategy",
+                            CONVERTED,
+                            new OneOf<>(StrategyName.class),
+                            StrategyName.ROUND_ROBIN_PER_GROUP)
+                    .declare(
+                            "Type",
+                            """
+                            How a group [picks a member](../guides/sharing.md#strategies).
+                            `round_robin_per_group`: in turn. `round_robin`: in turn, per publisher.
+                            `random`: at random. `sticky`: a publisher keeps its first member
+                            (`initial-pick`). `local`: at random, preferring this node.
+                            `hash_clientid`, `hash_topic`: by hash of the publisher or topic.
+                            `least_inflight`: the largest free window. `failover`: the oldest
+                            member, while the others stand by. `exclusive`: the only member; others
+                            are refused. `key_shared`: by hash of `key`, one message per key at a
+                            time.
+                            """);
+    public static final GroupOption<InitialPick> INITIAL_PICK =
+            option("initial-pick", PLAIN, new OneOf<>(InitialPick.class), InitialPick.RANDOM)
+                    .declare("Initial sticky pick", "How `sticky` picks a publisher's member.");
+    public static final GroupOption<RoutingKey> KEY =
+            option("key", CONVERTED, new OptionType.Key(), RoutingKey.BY_CLIENT_ID)
+                    .declare(
+                            "Routing key",
+                            """
+                            What `key_shared` keeps order by: `topic`, `topic-level:N`, `client-id`
+                            or `user-property:NAME`. Levels count from 1. A message without that key
+                            uses the publisher's client identifier.
+                            """);
+    public static final GroupOption<OfflineMembers> OFFLINE_MEMBERS =
+            option("offline-members", PLAIN, new OneOf<>(OfflineMembers.class), OfflineMembers.SKIP)
+                    .declare(
+                            "Offline members",
+                            """
+                            Whether an offline member with a persistent session keeps its turn.
+                            `skip`: it gets nothing, and its unacknowledged messages go to other
+                            members. `keep`: its share is queued for it, and goes to other members
+                            when its session ends.
+                            """);
+    public static final GroupOption<Integer> MAX_MEMBERS =
+            option("max-members", ADMISSION, new Count(1, 1_000_000), 1_000_000)
+                    .declare(
+                            "Maximum members",
+                            """
+                            The maximum number of sessions in a group. Further subscriptions are
+                            refused (0x97 in MQTT 5). Lowering it removes no member.
+                            """);
+    public static final GroupOption<Integer> MAX_MESSAGES =
+            option("backlog.max-messages", PLAIN, MESSAGES, 100_000)
+                    .declare(
+                            "Backlog messages",
+                            """
+                            The maximum number of messages in a group's backlog, which holds those
+                            that no member can take yet. Unless it or `overflow` is set, a
+                            persistent group's backlog continues on disk.
+                            """);
+    public static final GroupOption<Long> MAX_BYTES =
+            option("backlog.max-bytes", PLAIN, new OptionType.Bytes(1024, 1L << 40), 256L << 20)
+                    .declare(
+                            "Backlog size",
+                            """
+                            The maximum size of a group's backlog. Unless it or `overflow` is set, a
+                            persistent group's backlog continues on disk.
+                            """);
+    public static final GroupOption<Integer> MAX_LANE_MESSAGES =
+            option("backlog.max-lane-messages", PLAIN, MESSAGES, 10_000)
+                    .declare(
+                            "Backlog per key",
+                            """
+                            The maximum number of queued messages per routing key of `key_shared`.
+                            Capped at `max-messages`. Unless it or `overflow` is set, a persistent
+                            group's backlog continues on disk.
+                            """);
+    public static final GroupOption<Overflow> OVERFLOW =
+            option("backlog.overflow", PLAIN, new OneOf<>(Overflow.class), Overflow.SLOW)
+                    .declare(
+                            "Full backlog",
+                            """
+                            The policy for a full backlog. `slow`: the group's publishers are slowed
+                            above the high-water mark; after `slow-limit`, as `drop_oldest`.
+                            `drop_oldest`: the oldest message is dropped and counted. `reject_new`:
+                            the new message is dropped and counted, and an MQTT 5 publisher gets
+                            0x97.
+                            """);
+    public static final GroupOption<Integer> HIGH_WATER =
+            option("backlog.high-water", PLAIN, MESSAGES, 1_000)
+                    .declare(
+                            "High-water mark",
+                            """
+                            The number of backlog messages above which `slow` slows publishers.
+                            Capped at `max-messages`. A backlog of a quarter of `max-bytes` or of
+                            `limits.memory` has the same effect.
+                            """);
+    public static final GroupOption<Long> SLOW_LIMIT =
+            option("backlog.slow-limit", PLAIN, new Millis(HOUR), 30_000L)
+                    .declare(
+                            "Slow limit",
+                            """
+                            How long `slow` slows publishers before the oldest messages are dropped.
+                            """);
+    public static final GroupOption<Long> ACK_TIMEOUT =
+            option("ack-timeout", BOTH, new Millis(24 * HOUR), 0L)
+                    .declare(
+                            "Acknowledgement timeout",
+                            """
+                            How long a member may take to acknowledge a delivery. A plain group then
+                            disconnects it (0x97 in MQTT 5), and redispatches its messages as after
+                            any lost connection. 0: no limit.
+                            """);
+    public static final GroupOption<Integer> MAX_ATTEMPTS =
+            option("max-attempts", BOTH, new Count(0, 1_000_000), 0)
+                    .declare(
+                            "Attempts",
+                            """
+                            Failed attempts after which a QoS 1 delivery is given up and becomes a
+                            dead letter. 0: no limit.
+                            """);
+    public static final GroupOption<Long> MAX_RETRY_DELAY =
+            option("max-retry-delay", BOTH, new Millis(HOUR), 60_000L)
+                    .declare(
+                            "Maximum retry delay",
+                            """
+                            The longest delay before a message that keeps failing is tried again.
+                            After lost connections, the delay starts at a second and doubles. 0:
+                            always retry at once.
+                            """);
+    public static final GroupOption<Optional<TopicName>> DEAD_LETTER_TOPIC =
+            option("dead-letter-topic", BOTH, new OptionType.Topic(), Optional.empty())
+                    .declare(
+                            "Dead-letter topic",
+                            """
+                            Where a message is published when it is given up. Without a topic, or
+                            without a subscription to it, the message is dropped, counted and
+                            logged.
+                            """);
+    public static final GroupOption<OnReject> ON_REJECT =
+            option("on-reject", BOTH, new OneOf<>(OnReject.class), OnReject.DISCARD)
+                    .since(1)
+                    .declare(
+                            "On rejection",
+                            """
+                            What a negative PUBACK or PUBREC does. `discard`: the message is dropped
+                            and counted. `redeliver`: a failed attempt. `dead_letter`: it goes to
+                            `dead-letter-topic` at once.
+                            """);
+    public static final GroupOption<Long> RETRY_DELAY =
+            option("retry-delay", BOTH, new Millis(HOUR), 100L)
+                    .since(1)
+                    .declare(
+                            "Retry delay",
+                            """
+                            The delay after a first rejection, which doubles up to
+                            `max-retry-delay`. A durable group also applies it after a timeout.
+                            """);
+    public static final GroupOption<Integer> MAX_INFLIGHT =
+            option("max-inflight", BOTH, new Count(0, 65_535), 0)
+                    .since(1)
+                    .declare(
+                            "Jobs per member",
+                            """
+                            How many of the group's jobs a member may have at once. It never has
+                            more unacknowledged than its Receive Maximum. 0: `session.max-inflight`.
+                            """);
+    public static final GroupOption<UnmatchedKeys> UNMATCHED_KEYS =
+            option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)
+                    .declare(
+                            "Unmatched keys",
+                            "What happens to a key that no connected member's filter matches.");
+    public static final GroupOption<Settle> SETTLE =
+            option("settle", DURABLE, new OneOf<>(Settle.class), Settle.PUBACK)
+                    .since(1)
+                    .declare(
+                            "Settlement",
+                            """
+                            How members report the end of a job. `explicit`: every member does so by
+                            a publish, and MQTT 3 members are refused.
+                            """);
+    public static final GroupOption<Boolean> PAUSED =
+            option("paused", CONVERTED, new OptionType.Flag(), false)
+                    .since(1)
+                    .declare(
+                            "Paused",
+                            """
+                            Whether members get no new deliveries. The backlog grows as if they were
+                            offline.
+                            """);
+    public static final GroupOption<Boolean> ENABLED =
+            option("enabled", ADMISSION, new OptionType.Flag(), true)
+                    .declare(
+                            "Enabled",
+                            """
+                            Whether clients may join. If no group admits any, CONNACK says that
+                            shared subscriptions are not available. SUBSCRIBE is refused with 0x9E.
+                            """);
+
+    public static final List<GroupOption<?>> ALL = List.copyOf(DECLARED);
+
+    /** Those that a durable subscription stores. */
+    public static final List<GroupOption<?>> OF_SUBSCRIPTIONS = in(BOTH, DURABLE);
+
+    private record Draft<T>(String key, Scope scope, OptionType<T> type, T value, int level) {
+        Draft<T> since(int featureLevel) {
+            return new Draft<>(key, scope, type, value, featureLevel);
+        }
+
+        GroupOption<T> declare(String label, String help) {
+            String line = help.strip().replace('\n', ' ');
+            GroupOption<T> option =
+                    new GroupOption<>(DECLARED.size(), key, scope, type, value, level, label, line);
+            DECLARED.add(option);
+            return option;
+        }
+    }
+
+    private static <T> Draft<T> option(String key, Scope scope, OptionType<T> type, T standard) {
+        return new Draft<>(key, scope, type, standard, 0);
+    }
+
+    public static List<GroupOption<?>> in(Scope... scopes) {
+        return ALL.stream().filter(each -> List.of(scopes).contains(each.scope)).toList();
+    }
+
+    public static List<String> keysIn(Scope... scopes) {
+        return in(scopes).stream().map(GroupOption::key).toList();
+    }
+}

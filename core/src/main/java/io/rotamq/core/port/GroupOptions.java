@@ -1,0 +1,79 @@
+package io.rotamq.core.port;
+
+import io.rotamq.mqtt.Internal;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A value for every {@link GroupOption}, for a plain or a durable group. Immutable. */
+@Internal
+public final class GroupOptions {
+    public static final GroupOptions DEFAULTS =
+            new GroupOptions(GroupOption.ALL.stream().map(GroupOption::defaultValue).toArray());
+
+    private final Object[] values;
+    private final RetryPolicy retry;
+
+    private GroupOptions(Object[] values) {
+        this.values = values;
+        this.retry =
+                new RetryPolicy(
+                        get(GroupOption.ACK_TIMEOUT),
+                        get(GroupOption.MAX_ATTEMPTS),
+                        get(GroupOption.MAX_RETRY_DELAY),
+                        get(GroupOption.DEAD_LETTER_TOPIC).orElse(null));
+    }
+
+    @SuppressWarnings("unchecked") // with() stores a T for a GroupOption<T>
+    public <T> T get(GroupOption<T> option) {
+        return (T) values[option.index()];
+    }
+
+    public <T> GroupOptions with(GroupOption<T> option, T value) {
+        if (get(option).equals(value)) {
+            return this;
+        }
+        Object[] changed = values.clone();
+        changed[option.index()] = value;
+        return new GroupOptions(changed);
+    }
+
+    public GroupOptions with(RetryPolicy policy) {
+        return with(GroupOption.ACK_TIMEOUT, policy.ackTimeout())
+                .with(GroupOption.MAX_ATTEMPTS, policy.maximumAttempts())
+                .with(GroupOption.MAX_RETRY_DELAY, policy.maximumDelay())
+                .with(GroupOption.DEAD_LETTER_TOPIC, Optional.ofNullable(policy.deadLetterTopic()));
+    }
+
+    public boolean isDefault(GroupOption<?> option) {
+        return get(option).equals(option.defaultValue());
+    }
+
+    public RetryPolicy retry() {
+        return retry;
+    }
+
+    /** Milliseconds until the next attempt after so many rejections or timeouts. */
+    public long backOff(int failures) {
+        return retry.backOff(get(GroupOption.RETRY_DELAY), failures);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupOptions that && Arrays.equals(values, that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(values);
+    }
+
+    @Override
+    public String toString() {
+        return GroupOption.ALL.stream()
+                .filter(option -> !isDefault(option))
+                .map(option -> option.key() + "=" + get(option))
+                .collect(Collectors.joining(", ", "{", "}"));
+    }
+}

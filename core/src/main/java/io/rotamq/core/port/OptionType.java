@@ -1,0 +1,24 @@
+package io.rotamq.core.port;
+
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.Optional;
+
+/** The type and range of a {@link GroupOption}. The server gives each its syntax. */
+@Internal
+public sealed interface OptionType<T> {
+    record Flag() implements OptionType<Boolean> {}
+
+    record Count(int minimum, int maximum) implements OptionType<Integer> {}
+
+    record Bytes(long minimum, long maximum) implements OptionType<Long> {}
+
+    /** A duration from zero. */
+    record Millis(long maximum) implements OptionType<Long> {}
+
+    record OneOf<E extends Enum<E>>(Class<E> constants) implements OptionType<E> {}
+
+    record Topic() implements OptionType<Optional<TopicName>> {}
+
+    record Key() implements OptionType<RoutingKey> {}
+}

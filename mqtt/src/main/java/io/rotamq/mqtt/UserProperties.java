@@ -1,0 +1,117 @@
+package io.rotamq.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reads and writes user properties in the encoding of {@code Publish.properties()}. */
+@Internal
+public final class UserProperties {
+    private static final byte PAYLOAD_FORMAT = 0x01;
+    private static final byte USER_PROPERTY = 0x26;
+
+    private UserProperties() {}
+
+    /** Encodes names and values, given in turn, behind other properties. */
+    public static byte[] append(byte[] properties, String... namesAndValues) {
+        List<byte[]> texts =
+                Arrays.stream(namesAndValues).map(text -> text.getBytes(UTF_8)).toList();
+        ByteBuffer out =
+                ByteBuffer.allocate(
+                                properties.length
+                                        + texts.size() / 2
+                                        + texts.stream()
+                                                .mapToInt(text -> Short.BYTES + text.length)
+                                                .sum())
+                        .put(properties);
+        for (int i = 0; i < texts.size(); i += 2) {
+            put(out, texts.get(i), texts.get(i + 1));
+        }
+        return out.array();
+    }
+
+    public static int size(byte[] name, byte[] value) {
+        return 1 + 2 * Short.BYTES + name.length + value.length;
+    }
+
+    public static void put(ByteBuffer out, byte[] name, byte[] value) {
+        out.put(USER_PROPERTY)
+                .putShort((short) name.length)
+                .put(name)
+                .putShort((short) value.length)
+                .put(value);
+    }
+
+    public static List<UserProperty> decode(byte[] properties) {
+        List<UserProperty> all = new ArrayList<>();
+        for (int at = 0; at < properties.length; at = next(properties, at)) {
+            if (properties[at] == USER_PROPERTY) {
+                all.add(new UserProperty(text(properties, at + 1), valueAt(properties, at)));
+            }
+        }
+        return all;
+    }
+
+    /** Where the last user property of this name begins; -1 if there is none. */
+    public static int lastIndexOf(byte[] properties, byte[] name) {
+        int found = -1;
+        for (int at = 0; at < properties.length; at = next(properties, at)) {
+            if (hasName(properties, at, name)) {
+                found = at;
+            }
+        }
+        return found;
+    }
+
+    /**
+     * The properties without the user properties of this name; the same array if there are none.
+     */
+    public static byte[] without(byte[] properties, byte[] name) {
+        if (lastIndexOf(properties, name) < 0) {
+            return properties;
+        }
+        ByteBuffer out = ByteBuffer.allocate(properties.length);
+        for (int at = 0; at < properties.length; at = next(properties, at)) {
+            if (!hasName(properties, at, name)) {
+                out.put(properties, at, next(properties, at) - at);
+            }
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static boolean hasName(byte[] properties, int at, byte[] name) {
+        return properties[at] == USER_PROPERTY
+                && Arrays.equals(
+                        properties,
+                        at + 1 + Short.BYTES,
+                        skip(properties, at + 1),
+                        name,
+                        0,
+                        name.length);
+    }
+
+    /** The value of the user property that begins at an index. */
+    public static String valueAt(byte[] properties, int at) {
+        return text(properties, skip(properties, at + 1));
+    }
+
+    private static int next(byte[] properties, int at) {
+        return switch (properties[at]) {
+            case PAYLOAD_FORMAT -> at + 2;
+            case USER_PROPERTY -> skip(properties, skip(properties, at + 1));
+            default -> skip(properties, at + 1);
+        };
+    }
+
+    private static String text(byte[] properties, int at) {
+        return new String(
+                properties, at + Short.BYTES, ByteBuffer.wrap(properties).getChar(at), UTF_8);
+    }
+
+    private static int skip(byte[] properties, int at) {
+        return at + Short.BYTES + ByteBuffer.wrap(properties).getChar(at);
+    }
+}

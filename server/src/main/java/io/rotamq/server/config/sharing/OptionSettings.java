@@ -1,0 +1,186 @@
+package io.rotamq.server.config.sharing;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOption.Scope;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.OptionType;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.RoutingKeyType;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Makes a setting of each {@link GroupOption}, and converts between their values. */
+@Internal
+public final class OptionSettings {
+    /** The only option that has another key in a rule than as the default of all groups. */
+    public static final Setting<StrategyName> DEFAULT_STRATEGY =
+            setting("sharing.default-strategy", GroupOption.STRATEGY);
+
+    private static final List<Setting<?>> BY_INDEX =
+            GroupOption.ALL.stream().<Setting<?>>map(OptionSettings::setting).toList();
+
+    static final List<GroupOption<?>> OF_RULES =
+            GroupOption.ALL.stream().filter(each -> each.scope() != Scope.DURABLE).toList();
+
+    /** The settings that give the defaults of all plain groups. */
+    public static final List<Setting<?>> DEFAULTS =
+            GroupOption.ALL.stream()
+                    .filter(OptionSettings::hasGeneralSetting)
+                    .<Setting<?>>map(
+                            each -> each.equals(GroupOption.STRATEGY) ? DEFAULT_STRATEGY : of(each))
+                    .toList();
+
+    private OptionSettings() {}
+
+    @SuppressWarnings("unchecked") // made from that option
+    public static <T> Setting<T> of(GroupOption<T> option) {
+        return (Setting<T>) BY_INDEX.get(option.index());
+    }
+
+    public static List<Setting<?>> of(List<GroupOption<?>> options) {
+        return options.stream().<Setting<?>>map(OptionSettings::of).toList();
+    }
+
+    public static GroupOptions read(Values values) {
+        GroupOptions options = GroupOptions.DEFAULTS;
+        for (GroupOption<?> option : GroupOption.ALL) {
+            options = read(values, option, options);
+        }
+        return options;
+    }
+
+    private static <T> GroupOptions read(Values values, GroupOption<T> option, GroupOptions into) {
+        return into.with(option, values.get(of(option)));
+    }
+
+    /** Some of the options in the form of a request. */
+    public static Map<String, Object> describe(GroupOptions values, List<GroupOption<?>> options) {
+        Map<String, Object> tree = new LinkedHashMap<>();
+        options.forEach(option -> put(tree, option.key(), json(values, option)));
+        return tree;
+    }
+
+    /** The value of an option as a number, a boolean or a text. */
+    public static <T> Object json(GroupOptions values, GroupOption<T> option) {
+        return json(of(option), values.get(option));
+    }
+
+    static <T> Object json(Setting<T> setting, T value) {
+        return value instanceof Integer || value instanceof Boolean
+                ? value
+                : setting.type().show(value);
+    }
+
+    /** Puts a value under a key such as {@code backlog.overflow}, whose section is a nested map. */
+    static void put(Map<String, Object> tree, String key, Object value) {
+        int dot = key.indexOf('.');
+        if (dot < 0) {
+            tree.put(key, value);
+            return;
+        }
+        @SuppressWarnings("unchecked") // nothing else is put under the name of a section
+        Map<String, Object> section =
+                (Map<String, Object>)
+                        tree.computeIfAbsent(
+                                key.substring(0, dot), _ -> new LinkedHashMap<String, Object>());
+        section.put(key.substring(dot + 1), value);
+    }
+
+    /** Refuses options under which a rejected message would be lost instead of dead-lettered. */
+    static void check(Values values) throws ConfigurationException {
+        if (values.get(of(GroupOption.ON_REJECT)) == OnReject.DEAD_LETTER
+                && values.get(of(GroupOption.DEAD_LETTER_TOPIC)).isEmpty()) {
+            throw values.conflict(
+                    of(GroupOption.ON_REJECT), "dead_letter needs a dead-letter-topic");
+        }
+    }
+
+    private static boolean hasGeneralSetting(GroupOption<?> option) {
+        return option.scope() != Scope.DURABLE && !option.equals(GroupOption.PAUSED);
+    }
+
+    private static Setting<?> setting(GroupOption<?> option) {
+        return option.equals(GroupOption.STRATEGY)
+                ? Setting.withFallback(DEFAULT_STRATEGY, option.key(), "")
+                : setting((hasGeneralSetting(option) ? "sharing." : "") + option.key(), option);
+    }
+
+    private static <T> Setting<T> setting(String key, GroupOption<T> option) {
+        ValueType<T> type = syntax(option.type());
+        return Setting.of(key, type, type.show(option.defaultValue()), option.help());
+    }
+
+    @SuppressWarnings("unchecked") // each case gives the type's own T
+    private static <T> ValueType<T> syntax(OptionType<T> type) {
+        OptionType<?> any = type;
+        return (ValueType<T>)
+                switch (any) {
+                    case OptionType.Flag() -> ValueTypes.flag();
+                    case OptionType.Count(int min, int max) -> NumericTypes.integer(min, max);
+                    case OptionType.Bytes(long min, long max) -> NumericTypes.size(min, max);
+                    case OptionType.Millis(long max) ->
+                            new Millis(
+                                    NumericTypes.duration(Duration.ZERO, Duration.ofMillis(max)));
+                    case OptionType.OneOf<?> choice -> ValueTypes.choice(choice.constants());
+                    case OptionType.Topic() -> new Topic();
+                    case OptionType.Key() -> new RoutingKeyType();
+                };
+    }
+
+    private record Millis(ValueType<Duration> duration) implements ValueType<Long> {
+        @Override
+        public Long parse(String text, Path base) throws InvalidValue {
+            return duration.parse(text, base).toMillis();
+        }
+
+        @Override
+        public String allowed() {
+            return duration.allowed();
+        }
+
+        @Override
+        public String show(Long value) {
+            return duration.show(Duration.ofMillis(value));
+        }
+    }
+
+    private record Topic() implements ValueType<Optional<TopicName>> {
+        private static final Set<String> RESERVED = Set.of("$SYS", "$share", "$queue");
+
+        @Override
+        public Optional<TopicName> parse(String text, Path base) throws InvalidValue {
+            if (RESERVED.contains(text.split("/", 2)[0])) {
+                throw new InvalidValue(ValueTypes.quoted(text) + " is reserved for the broker");
+            }
+            try {
+                return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
+            } catch (IllegalArgumentException e) {
+                throw new InvalidValue(ValueTypes.quoted(text) + " is not a topic name");
+            }
+        }
+
+        @Override
+        public String allowed() {
+            return "a topic name without wildcards";
+        }
+
+        @Override
+        public String show(Optional<TopicName> value) {
+            return value.map(TopicName::toString).orElse("");
+        }
+    }
+}
