@@ -20,6 +20,7 @@
 
   <modules>
     <module>mqtt</module>
+    <module>formats</module>
     <module>core</module>
     <module>storage</module>
     <module>launcher</module>
@@ -126,6 +127,11 @@
       <dependency>
         <groupId>io.rotamq</groupId>
         <artifactId>rotamq-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,10 @@
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
       <artifactId>rotamq-mqtt</artifactId>
     </dependency>
     <dependency>

@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
       <artifactId>rotamq-worker</artifactId>
     </dependency>
     <dependency>

@@ -16,7 +16,9 @@ import io.rotamq.core.durable.Luggage;
 import io.rotamq.mqtt.Internal;
 import org.junit.jupiter.api.Test;
 
-/** {@code mqtt <- core <- {storage <- replication, cluster} <- server}, and nothing else. */
+/**
+ * {@code {mqtt, formats} <- core <- {storage <- replication, cluster} <- server}, and nothing else.
+ */
 class ModulesTest {
     /** What the module cluster is there to hide. */
     private static final String[] ITS_LIBRARIES = {
@@ -26,7 +28,9 @@ class ModulesTest {
     @Test
     void theRulesSeeEveryModule() {
         for (String module :
-                new String[] {"mqtt", "core", "storage", "cluster", "replication", "server"}) {
+                new String[] {
+                    "mqtt", "formats", "core", "storage", "cluster", "replication", "server"
+                }) {
             assertThat(Production.CLASSES.stream())
                     .as(module)
                     .anyMatch(c -> c.getPackageName().startsWith("io.rotamq." + module));
@@ -50,7 +54,25 @@ class ModulesTest {
     }
 
     @Test
-    void coreKnowsOnlyItselfAndMqtt() {
+    void formatsKnowsNoOtherModule() {
+        classes()
+                .that()
+                .resideInAPackage("io.rotamq.formats..")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.rotamq.formats..",
+                        "java..",
+                        "javax.crypto..",
+                        "javax.net.ssl..",
+                        "org.jspecify..",
+                        "org.bouncycastle..")
+                .because("the broker and the tools share it")
+                .check(Production.CLASSES);
+    }
+
+    @Test
+    void coreKnowsOnlyItselfMqttAndNumbers() {
         classes()
                 .that()
                 .resideInAPackage("io.rotamq.core..")
@@ -59,6 +81,7 @@ class ModulesTest {
                 .resideInAnyPackage(
                         "io.rotamq.core..",
                         "io.rotamq.mqtt..",
+                        "io.rotamq.formats",
                         "java..",
                         "org.jspecify..",
                         "org.jctools..")
@@ -126,6 +149,7 @@ class ModulesTest {
                         onlyDependOnClassesThat(
                                 resideInAnyPackage(
                                                 "io.rotamq.cluster..",
+                                                "io.rotamq.formats..",
                                                 "io.rotamq.core.link",
                                                 "io.rotamq.core.registry",
                                                 "io.rotamq.mqtt",

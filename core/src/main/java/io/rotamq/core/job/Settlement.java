@@ -3,8 +3,9 @@ package io.rotamq.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.job.JobResult.Kind;
+import io.rotamq.formats.Numbers;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What a worker publishes to the settle topic of a job. */
@@ -16,7 +17,6 @@ sealed interface Settlement {
     int MAX_BYTES = 1_024;
 
     Settlement DONE = new End("done", Kind.ACKNOWLEDGED.result());
-    Pattern DURATION = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,17})?) *(ms|s|m|h)");
 
     /** Clients close the connection for some of these in a string [MQTT-1.5.4]. */
     Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{IsNoncharacter_Code_Point}]");
@@ -65,20 +65,14 @@ sealed interface Settlement {
                 : new Extend(millis);
     }
 
-    /** Negative unless the text is a duration within the limit. */
+    /** Negative unless the text is a duration with a unit, within the limit. */
     private static long millis(String text) {
-        Matcher match = DURATION.matcher(text.toLowerCase(Locale.ROOT));
-        if (!match.matches()) {
+        try {
+            Duration time = Numbers.duration(text.toLowerCase(Locale.ROOT));
+            long millis = time.plusNanos(500_000).toMillis();
+            return Numbers.isBare(text) || millis > MAX_MILLIS ? -1 : millis;
+        } catch (Numbers.Malformed e) {
             return -1;
         }
-        long unit =
-                switch (match.group(2)) {
-                    case "ms" -> 1;
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    default -> 3_600_000;
-                };
-        long millis = Math.round(Double.parseDouble(match.group(1)) * unit);
-        return millis > MAX_MILLIS ? -1 : millis;
     }
 }

@@ -1,9 +1,9 @@
 package io.rotamq.server.explain;
 
 import io.rotamq.core.trace.Trace;
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.text.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -47,7 +47,7 @@ final class TraceRequest {
             throws ApiException {
         String text = fields.getOrDefault(name, Integer.toString(absent));
         try {
-            BigInteger value = Numbers.whole(text);
+            BigInteger value = Numbers.whole(Tokens.unquote(text));
             if (value.signum() > 0 && value.compareTo(BigInteger.valueOf(max)) <= 0) {
                 return value.intValue();
             }

@@ -4,7 +4,9 @@ import io.rotamq.tools.bench.load.Traffic;
 import io.rotamq.tools.client.OptionValues;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that say what is published, how fast and for how long; a picocli mixin. */
 final class TrafficOptions {
@@ -24,6 +26,7 @@ final class TrafficOptions {
 
     @Option(
             names = "--rate",
+            converter = PerSecond.class,
             paramLabel = "N",
             description =
                     "Messages per second of all publishers; 0 saturates the broker (default:"
@@ -51,6 +54,17 @@ final class TrafficOptions {
             paramLabel = "TIME",
             description = "Measured load (default: 10s; 24h with --messages).")
     private @Nullable String duration;
+
+    static final class PerSecond implements ITypeConverter<Double> {
+        @Override
+        public Double convert(String text) {
+            try {
+                return OptionValues.perSecond("the value", text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
 
     TrafficOptions(double defaultRate) {
         rate = defaultRate;

@@ -1,25 +1,15 @@
 package io.rotamq.tools.client;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.worker.annotation.Internal;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses and bounds option values. Failures are IllegalArgumentExceptions that name the option. */
 @Internal
 public final class OptionValues {
     public static final Duration MAX_TIME = Duration.ofDays(1);
     private static final int MAX_COUNT = 1_000_000;
-    private static final Pattern QUANTITY =
-            Pattern.compile("(\\d{1,12}(?:\\.\\d{1,9})?) *([a-z]*)");
-    private static final Map<String, Double> NANOS =
-            Map.of("ms", 1e6, "", 1e9, "s", 1e9, "m", 60e9, "h", 3600e9);
-    private static final Map<String, Double> BYTES =
-            Map.of(
-                    "", 1.0, "b", 1.0, "kb", 1e3, "mb", 1e6, "k", 0x1p10, "kib", 0x1p10, "m",
-                    0x1p20, "mib", 0x1p20);
 
     private OptionValues() {}
 
@@ -41,9 +31,13 @@ public final class OptionValues {
     }
 
     public static Duration time(String option, String text) {
-        long nanos = quantity(text, NANOS, option + " must be a time such as 500ms, 10s or 5m");
-        require(nanos <= MAX_TIME.toNanos(), option + " must be at most 24h");
-        return Duration.ofNanos(nanos);
+        try {
+            Duration time = Numbers.duration(text.toLowerCase(Locale.ROOT));
+            require(time.compareTo(MAX_TIME) <= 0, option + " must be at most 24h");
+            return time;
+        } catch (Numbers.Malformed e) {
+            throw malformed(option, "a time such as 500ms, 10s or 5m", text);
+        }
     }
 
     public static Duration positiveTime(String option, String text) {
@@ -53,15 +47,30 @@ public final class OptionValues {
     }
 
     public static long bytes(String option, String text) {
-        return quantity(text, BYTES, option + " must be a size such as 128 or 16KiB");
+        try {
+            return Numbers.siBytes(text).longValueExact();
+        } catch (Numbers.Malformed | ArithmeticException e) {
+            throw malformed(option, "a size such as 128 or 16KiB", text);
+        }
     }
 
-    private static long quantity(String text, Map<String, Double> units, String expectation) {
-        Matcher parts = QUANTITY.matcher(text.strip().toLowerCase(Locale.ROOT));
-        Double unit = parts.matches() ? units.get(parts.group(2)) : null;
-        if (unit == null) {
-            throw new IllegalArgumentException(expectation + ", not '" + text + "'");
+    /** Reads a number per second, or a rate such as {@code 500/min}. */
+    public static double perSecond(String option, String text) {
+        try {
+            if (!text.contains("/")) {
+                return Double.parseDouble(text);
+            }
+            Numbers.Rate rate = Numbers.rate(text);
+            return Numbers.whole(rate.amount()).doubleValue()
+                    * 1e3
+                    / rate.periodMillis().doubleValue();
+        } catch (Numbers.Malformed | NumberFormatException e) {
+            throw malformed(option, "a rate such as 100 or 500/min", text);
         }
-        return Math.round(Double.parseDouble(parts.group(1)) * unit);
+    }
+
+    private static IllegalArgumentException malformed(String option, String expected, String text) {
+        return new IllegalArgumentException(
+                option + " must be " + expected + ", not '" + text + "'");
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.tools.qualify;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Names;
 import io.rotamq.tools.qualify.scenario.Check;
@@ -11,8 +12,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -22,8 +21,6 @@ final class RunOptions {
             Stream.of(GroupChecks.ALL, RedeliveryChecks.ALL, OrderChecks.ALL, OverlapChecks.ALL)
                     .flatMap(List::stream)
                     .toList();
-    private static final Pattern DURATION =
-            Pattern.compile("(?i)(\\d{1,6}(?:\\.\\d{1,3})?) *(ms|s|m)");
 
     @Option(
             names = "--check",
@@ -105,18 +102,14 @@ final class RunOptions {
     }
 
     private static Duration duration(String option, String text) {
-        Matcher parts = DURATION.matcher(text.strip());
-        if (parts.matches()) {
-            int unit =
-                    switch (parts.group(2).toLowerCase(Locale.ROOT)) {
-                        case "ms" -> 1;
-                        case "s" -> 1_000;
-                        default -> 60_000;
-                    };
-            long millis = Math.round(Double.parseDouble(parts.group(1)) * unit);
-            if (millis >= 10 && millis <= 600_000) {
+        try {
+            Duration time = Numbers.duration(text.toLowerCase(Locale.ROOT));
+            long millis = time.plusNanos(500_000).toMillis();
+            if (millis >= 10 && millis <= 600_000 && !Numbers.isBare(text)) {
                 return Duration.ofMillis(millis);
             }
+        } catch (Numbers.Malformed e) {
+            // Refused below.
         }
         throw new IllegalArgumentException(
                 option

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.formats.Numbers;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -7,8 +8,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,22 +25,6 @@ final class TimeText {
             Pattern.compile(
                     "(?<date>[+-]?[0-9]{4,9}-[0-9]{2}-[0-9]{2})"
                             + "(?:[Tt ](?<time>[0-9]{1,2}:[0-9:.]+))? ?(?<zone>[A-Za-z+-][^ ]*)?");
-    private static final Pattern AGE = Pattern.compile("(?:[0-9]{1,9} ?(?:ms|[smhdw]) ?)+(?:ago)?");
-    private static final Pattern AGE_PART = Pattern.compile("([0-9]+) ?(ms|[smhdw])");
-    private static final Map<String, Long> UNIT_MILLIS =
-            Map.of(
-                    "ms",
-                    1L,
-                    "s",
-                    1_000L,
-                    "m",
-                    60_000L,
-                    "h",
-                    3_600_000L,
-                    "d",
-                    86_400_000L,
-                    "w",
-                    604_800_000L);
 
     private TimeText() {}
 
@@ -54,8 +37,8 @@ final class TimeText {
             if (time.matches()) {
                 return Optional.of(time(time));
             }
-            return AGE.matcher(text).matches() ? Optional.of(age(text)) : Optional.empty();
-        } catch (DateTimeException | ArithmeticException e) {
+            return age(text.replaceFirst("ago$", ""));
+        } catch (DateTimeException | ArithmeticException | Numbers.Malformed e) {
             return Optional.empty();
         }
     }
@@ -81,13 +64,10 @@ final class TimeText {
                 : ZoneId.of(text.contains("/") ? text : text.toUpperCase(Locale.ROOT));
     }
 
-    private static Position age(String text) {
-        long millis = 0;
-        Matcher part = AGE_PART.matcher(text);
-        while (part.find()) {
-            long unit = Objects.requireNonNull(UNIT_MILLIS.get(part.group(2)));
-            millis = Math.addExact(millis, Long.parseLong(part.group(1)) * unit);
-        }
-        return new Position.Ago(millis);
+    /** A number without a unit is an offset, or a mistake. */
+    private static Optional<Position> age(String text) throws Numbers.Malformed {
+        return Numbers.isBare(text)
+                ? Optional.empty()
+                : Optional.of(new Position.Ago(Numbers.duration(text).toMillis()));
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.server.api.publish;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.api.ApiException;
-import io.rotamq.server.text.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
 import java.util.HashMap;
@@ -74,7 +74,7 @@ final class JsonObject {
             BigInteger number =
                     value.isIntegralNumber()
                             ? value.asBigInteger()
-                            : Numbers.whole(value.asString(""));
+                            : Numbers.whole(Tokens.unquote(value.asString("")));
             if (number.signum() >= 0 && number.compareTo(BigInteger.valueOf(max)) <= 0) {
                 return number.longValue();
             }

@@ -1,9 +1,10 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Table;
-import io.rotamq.server.text.Numbers;
+import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -161,7 +162,7 @@ final class TraceCommand extends GroupsCommand.ApiCommand {
         try {
             return duration.isEmpty()
                     ? ""
-                    : Numbers.millis(duration)
+                    : Numbers.millis(Tokens.unquote(duration))
                             .add(BigInteger.valueOf(999))
                             .divide(BigInteger.valueOf(1_000))
                             .toString();

@@ -2,8 +2,8 @@ package io.rotamq.server.config.parser;
 
 import static io.rotamq.server.config.parser.ValueTypes.quoted;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.config.parser.ValueType.InvalidValue;
-import io.rotamq.server.text.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -138,20 +138,19 @@ public final class NumericTypes {
         }
     }
 
-    private interface Parser<T> {
+    interface Parser<T> {
         T parse(String text) throws Numbers.Malformed;
     }
 
-    private static <T> T read(Parser<T> parser, String text) throws InvalidValue {
+    static <T> T read(Parser<T> parser, String text) throws InvalidValue {
         try {
-            return parser.parse(text);
+            return parser.parse(Tokens.unquote(text));
         } catch (Numbers.Malformed e) {
             throw new InvalidValue(String.valueOf(e.getMessage()));
         }
     }
 
-    private static long inRange(String text, BigInteger value, long min, long max)
-            throws InvalidValue {
+    static long inRange(String text, BigInteger value, long min, long max) throws InvalidValue {
         if (value.bitLength() >= Long.SIZE || value.longValue() < min || value.longValue() > max) {
             throw new InvalidValue(Tokens.strip(text) + " is out of range");
         }

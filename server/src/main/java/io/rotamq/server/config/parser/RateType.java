@@ -1,6 +1,7 @@
 package io.rotamq.server.config.parser;
 
 import io.rotamq.core.client.Rate;
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,34 +12,24 @@ import java.util.Optional;
 public record RateType(boolean bytes) implements ValueType<Optional<Rate>> {
     private static final List<String> UNLIMITED =
             List.of("", "off", "none", "false", "unlimited", "infinity");
+    private static final Duration MAX_PERIOD = Duration.ofDays(1);
     private static final ValueType<Duration> PERIOD =
-            NumericTypes.duration(Duration.ofMillis(1), Duration.ofDays(1));
+            NumericTypes.duration(Duration.ZERO, MAX_PERIOD);
 
     @Override
     public Optional<Rate> parse(String text, Path base) throws InvalidValue {
         if (UNLIMITED.contains(Tokens.fold(text))) {
             return Optional.empty();
         }
-        String[] parts = Tokens.unquote(text).split("/", -1);
-        if (parts.length != 2 || parts[1].isBlank()) {
-            throw new InvalidValue(ValueTypes.quoted(text) + " is not an amount per period");
-        }
+        Numbers.Rate rate = NumericTypes.read(Numbers::rate, text);
         long amount =
                 bytes
-                        ? NumericTypes.size(1, 1024 * NumericTypes.GIB).parse(parts[0], base)
+                        ? NumericTypes.size(1, 1024 * NumericTypes.GIB).parse(rate.amount(), base)
                         : NumericTypes.integer(1, Integer.MAX_VALUE)
-                                .parse(parts[0], base)
+                                .parse(rate.amount(), base)
                                 .longValue();
-        String period = parts[1].strip();
-        return Optional.of(
-                new Rate(
-                        amount,
-                        PERIOD.parse(
-                                        Character.isLetter(period.charAt(0))
-                                                ? "1" + period
-                                                : period,
-                                        base)
-                                .toMillis()));
+        long period = NumericTypes.inRange(text, rate.periodMillis(), 1, MAX_PERIOD.toMillis());
+        return Optional.of(new Rate(amount, period));
     }
 
     @Override

@@ -1,9 +1,10 @@
-package io.rotamq.server.text;
+package io.rotamq.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.time.Duration;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ class NumbersTest {
                 "1\u202F000\u202F000",
                 "1e+06",
                 "1000000.0",
-                " '1000000'\u00A0"
+                " 1000000\u00A0"
             })
     void readsAMillionHoweverItIsWritten(String text) throws Exception {
         assertThat(Numbers.whole(text)).isEqualTo(1_000_000);
@@ -62,6 +63,31 @@ class NumbersTest {
             })
     void readsNinetyMinutesHoweverTheyAreWritten(String text) throws Exception {
         assertThat(Numbers.millis(text)).isEqualTo(5_400_000);
+        assertThat(Numbers.duration(text)).hasMinutes(90);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.500s, PT1.5S",
+        "0.25ms, PT0.00025S",
+        "0.30000000000000004s, PT0.3S",
+        "30m 1h 30m, PT2H",
+        "999999999w, PT167999999832H"
+    })
+    void readsTheDurationsThatProgramsPrint(String text, Duration expected) throws Exception {
+        assertThat(Numbers.duration(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-1s", "1e99w", "1M", "1,500s"})
+    void refusesADurationThatIsNegativeEndlessOrAmbiguous(String text) {
+        assertThatThrownBy(() -> Numbers.duration(text)).isInstanceOf(Numbers.Malformed.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1kb, 1000", "1MB, 1000000", "1k, 1024", "1.500KiB, 1536", "99.5, 100"})
+    void theToolsKilobyteHasAThousandBytes(String text, long expected) throws Exception {
+        assertThat(Numbers.siBytes(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -87,7 +113,7 @@ class NumbersTest {
     @Test
     void anyTextIsReadOrRefusedWithAMessage() {
         Random random = new Random(1);
-        String alphabet = "0011559.,_' +-eEkMiBhmsPTD%";
+        String alphabet = "0011559.,_' +-eEkMiBhmsPTD%/";
         for (int i = 0; i < 20_000; i++) {
             String text =
                     random.ints(random.nextInt(9), 0, alphabet.length())
@@ -98,6 +124,9 @@ class NumbersTest {
                                     catchThrowable(() -> Numbers.whole(text)),
                                     catchThrowable(() -> Numbers.bytes(text)),
                                     catchThrowable(() -> Numbers.millis(text)),
+                                    catchThrowable(() -> Numbers.duration(text)),
+                                    catchThrowable(() -> Numbers.siBytes(text)),
+                                    catchThrowable(() -> Numbers.rate(text)),
                                     catchThrowable(() -> Numbers.percent(text))))
                     .as(text)
                     .allMatch(thrown -> thrown == null || thrown instanceof Numbers.Malformed);

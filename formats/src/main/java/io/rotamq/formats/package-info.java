@@ -1,0 +1,6 @@
+/** Counts, sizes, durations and rates as people write them, for the broker and the tools alike. */
+@Internal
+@NullMarked
+package io.rotamq.formats;
+
+import org.jspecify.annotations.NullMarked;
