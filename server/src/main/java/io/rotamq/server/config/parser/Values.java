@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -73,6 +74,16 @@ public final class Values {
         return value == null
                 ? ConfigurationException.at(DEFAULT, setting.key(), problem)
                 : ConfigurationException.at(value.origin(), value.key(), problem);
+    }
+
+    /** Fails if only one of two optional settings has a value. */
+    public <T> void requireTogether(Setting<Optional<T>> one, Setting<Optional<T>> other)
+            throws ConfigurationException {
+        if (get(one).isPresent() != get(other).isPresent()) {
+            throw conflict(
+                    get(one).isPresent() ? one : other,
+                    one.key() + " and " + other.key() + " must be set together");
+        }
     }
 
     /** The value as it was typed; empty if it is not set. */

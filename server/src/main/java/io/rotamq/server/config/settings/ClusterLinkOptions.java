@@ -1,0 +1,91 @@
+package io.rotamq.server.config.settings;
+
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.settings.ClusterSettings.Link;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings under {@code cluster.link}. */
+final class ClusterLinkOptions {
+    static final Setting<String> HOST =
+            Setting.of(
+                    "cluster.link.host",
+                    ValueTypes.host(),
+                    "127.0.0.1",
+                    "The address that other nodes connect to. Beyond loopback, set the certificates"
+                            + " below or use a network that only the nodes can reach.");
+    static final Setting<Integer> PORT =
+            Setting.of(
+                    "cluster.link.port",
+                    NumericTypes.port(),
+                    "7883",
+                    "The port that other nodes connect to; 0 picks a free one.");
+    static final Setting<String> ADVERTISE =
+            Setting.of(
+                    "cluster.link.advertise",
+                    ValueTypes.text(),
+                    "",
+                    "Where other nodes reach this one, as `host` or `host:port`, if that is not"
+                            + " where it listens. A wildcard such as `0.0.0.0` is replaced by the"
+                            + " address of the first network interface.");
+    static final Setting<Optional<Path>> CA =
+            Setting.of(
+                    "cluster.link.ca",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with the CA certificates that verify nodes. Setting it enables"
+                            + " mutual TLS.");
+    static final Setting<Optional<Path>> CERTIFICATE =
+            Setting.of(
+                    "cluster.link.certificate",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with this node's certificate; it names the host that others"
+                            + " connect to.");
+    static final Setting<Optional<Path>> KEY =
+            Setting.of(
+                    "cluster.link.private-key",
+                    ValueTypes.file(),
+                    "",
+                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
+    static final Setting<Long> QUEUE =
+            Setting.of(
+                    "cluster.link.queue",
+                    NumericTypes.size(NumericTypes.MIB, 4 * NumericTypes.GIB),
+                    "16MiB",
+                    "The maximum size of the send queue for one peer.");
+
+    static final List<Setting<?>> SETTINGS =
+            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, QUEUE);
+
+    private ClusterLinkOptions() {}
+
+    static Link of(Values values) {
+        return new Link(
+                values.get(HOST),
+                values.get(PORT),
+                values.get(ADVERTISE),
+                values.get(CA).orElse(null),
+                values.get(CERTIFICATE).orElse(null),
+                values.get(KEY).orElse(null),
+                values.get(QUEUE));
+    }
+
+    static void check(Link link, Values values) throws ConfigurationException {
+        values.requireTogether(CERTIFICATE, KEY);
+        values.requireTogether(CA, CERTIFICATE);
+        if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
+            values.warn(
+                    HOST,
+                    link.host()
+                            + " exposes the node link without TLS: anyone on the network can read"
+                            + " and inject messages and sessions; set cluster.link.ca,"
+                            + " cluster.link.certificate and cluster.link.private-key");
+        }
+    }
+}
