@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,9 +188,20 @@ public final class Broker implements RunningBroker {
 
     @Override
     public void onFenced(Runnable action) {
+        CompletableFuture<Boolean> fenced = new CompletableFuture<>();
+        var _ =
+                fenced.thenRun(
+                        () ->
+                                Thread.ofPlatform()
+                                        .name("rotamq-restart")
+                                        .daemon(false)
+                                        .start(action));
         ClusterReplication replication = membership == null ? null : membership.replication();
         if (replication != null) {
-            replication.onFenced(action);
+            replication.onFenced(() -> fenced.complete(true));
+        }
+        if (data != null) {
+            data.onRestartable(() -> fenced.complete(true));
         }
     }
 

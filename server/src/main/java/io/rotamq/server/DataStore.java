@@ -26,6 +26,7 @@ import io.rotamq.storage.Sync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
 final class DataStore implements Durability, HealthCheck, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataStore.class);
     private static final double NANOS = 1e9;
+
+    /** A commit that takes longer means a disk that hangs. */
+    private static final Duration COMMIT_LIMIT = Duration.ofSeconds(15);
 
     private final RocksDbStore store;
     private final ColdStorage cold;
@@ -179,7 +183,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
 
     @Override
     public Health health() {
-        return switch (store.state()) {
+        return switch (store.state(COMMIT_LIMIT)) {
             case Store.State.Accepting() -> new Health(true, "");
             case Store.State.NearlyFull(long free, long reserve) ->
                     new Health(true, nearlyFull(free, reserve));
@@ -202,7 +206,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
 
     @Override
     public String problem() {
-        return Stream.of(lossProblem(), cold.problem())
+        return Stream.of(lossProblem(), store.readProblem(), cold.problem())
                 .filter(problem -> !problem.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -272,7 +276,13 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
                 "damaged_logs",
                 "Damaged write-ahead logs that await an operator",
                 (double) quarantined().count());
-        Store.State now = store.state();
+        counter(
+                sink,
+                "outages",
+                "Times that commits had to wait for the disk",
+                (double) store.outages());
+        counter(sink, "failed_reads", "Reads that have failed", (double) store.failedReads());
+        Store.State now = store.state(COMMIT_LIMIT);
         state(sink, "accepting", now instanceof Store.State.Accepting);
         state(sink, "nearly_full", now instanceof Store.State.NearlyFull);
         state(sink, "unavailable", now instanceof Store.State.Unavailable);
@@ -294,6 +304,11 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
                 current ? 1 : 0,
                 "state",
                 state);
+    }
+
+    /** See {@link RocksDbStore#onRestartable}. */
+    void onRestartable(Runnable action) {
+        store.onRestartable(action);
     }
 
     /** Moves the stream slots that this node leads to other nodes. */

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the broker again, in the same process, when another node has adopted its store. Its state
- * in memory is stale then, and exiting would cost the cluster a replica. Thread-safe.
+ * Starts the broker again, in the same process, when another node has adopted its store or the
+ * store has failed. Its state in memory is stale then, and exiting would cost a cluster a replica.
+ * Thread-safe.
  */
 public final class RestartingBroker implements RunningBroker {
     private static final Logger LOG = LoggerFactory.getLogger(RestartingBroker.class);
@@ -49,13 +50,15 @@ public final class RestartingBroker implements RunningBroker {
         if (stopping) {
             return;
         }
-        LOG.warn("This node was fenced: dropping its connections and starting again");
+        LOG.warn(
+                "This node was fenced or its store has failed: dropping its connections and"
+                        + " starting again");
         stopCurrent();
         while (!stopping && current == null) {
             try {
                 startNext();
                 LOG.info("Ready again: {}", endpoints());
-            } catch (StartException e) {
+            } catch (StartException | RuntimeException e) { // nobody else would try again
                 LOG.error("Cannot start again yet: {}", e.getMessage());
                 LockSupport.parkNanos(RETRY.toNanos());
             }

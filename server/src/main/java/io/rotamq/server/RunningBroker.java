@@ -18,7 +18,8 @@ public interface RunningBroker {
 
     /**
      * Runs an action once, on a thread of its own, if another node adopts this one's replicated
-     * store. The broker then commits nothing more, and has to be stopped and started again.
+     * store, or if the store has failed and its disk works again. The broker then commits nothing
+     * more, and has to be stopped and started again.
      */
     default void onFenced(Runnable action) {}
 

@@ -3,9 +3,11 @@ package io.rotamq.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Numbered;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import java.nio.charset.StandardCharsets;
@@ -69,10 +71,54 @@ class FailedDiskTest {
         assertThat(ledger.faults()).isEmpty();
     }
 
+    @Test
+    void startsAgainByItselfOnceTheDiskWorks() throws Exception {
+        try (BrokerProcess broker =
+                        BrokerProcess.start(
+                                data,
+                                BrokerProcess.ADMINISTERED,
+                                "mqtt.port=" + FreePort.take(),
+                                "admin.port=" + FreePort.take());
+                Admin admin = broker.admin();
+                RawClient reader = RawClient.connect(broker.port());
+                RawClient publisher = RawClient.connect(broker.port())) {
+            ConnectPacket lasting = ConnectPacket.v5("reader").lasting(3_600);
+            reader.connect(lasting);
+            reader.subscribe("t/#", 1);
+            reader.leave();
+            Numbered.publish(broker.port(), _ -> "t/x", 0, 50, 100);
+            publisher.connect(ConnectPacket.v5("refused"));
+            failDisk(broker);
+            assertThat(publisher.publish("t/x", "lost", 1).code()).isGreaterThanOrEqualTo(0x80);
+            assertThat(admin.ready().text()).startsWith("failed: ").contains("File too large");
+            publisher.leave();
+
+            limitFiles(broker, "unlimited");
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .until(() -> admin.ready().text().equals("ready"));
+
+            Numbered.publish(broker.port(), _ -> "t/x", 50, 60, 100);
+            try (RawClient returned = RawClient.connect(broker.port())) {
+                returned.connect(lasting);
+                for (int i = 0; i < 60; i++) {
+                    assertThat(Numbered.receive(returned)).isEqualTo(i);
+                }
+            }
+            assertThat(broker.stop()).isZero();
+        }
+    }
+
     /** No file of the broker grows beyond what the smallest one has. */
     private static void failDisk(BrokerProcess broker) throws Exception {
+        limitFiles(broker, "1024");
+    }
+
+    /** Sets the soft limit, which can be raised again. */
+    private static void limitFiles(BrokerProcess broker, String bytes) throws Exception {
         Process limit =
-                new ProcessBuilder("prlimit", "--pid=" + broker.pid(), "--fsize=1024")
+                new ProcessBuilder("prlimit", "--pid=" + broker.pid(), "--fsize=" + bytes + ":")
                         .redirectErrorStream(true)
                         .start();
         String said = new String(limit.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

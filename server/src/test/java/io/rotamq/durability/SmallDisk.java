@@ -1,7 +1,10 @@
 package io.rotamq.durability;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.rotamq.storage.integrity.DiskProbe;
 import io.rotamq.testkit.BrokerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -70,9 +73,22 @@ final class SmallDisk implements AutoCloseable {
     /** Fills it until only so much is free. */
     void fill(int mebibytesLeft) throws IOException {
         byte[] block = new byte[MIB];
-        try (OutputStream ballast = Files.newOutputStream(ballast())) {
+        try (OutputStream ballast = Files.newOutputStream(ballast(), CREATE, APPEND)) {
             while (free() >= (mebibytesLeft + 1L) * MIB) {
                 ballast.write(block);
+            }
+        }
+    }
+
+    /** Takes every byte that is free now. */
+    void fillCompletely() throws IOException {
+        try (OutputStream ballast = Files.newOutputStream(ballast(), CREATE, APPEND)) {
+            for (long left = free(); left > 0; left = free()) {
+                ballast.write(new byte[(int) Math.min(left, MIB)]);
+            }
+        } catch (IOException e) {
+            if (!DiskProbe.isShortage(e.toString())) {
+                throw e;
             }
         }
     }

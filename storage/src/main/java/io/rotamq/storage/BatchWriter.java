@@ -4,6 +4,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -32,9 +33,6 @@ final class BatchWriter implements Batch.Visitor, AutoCloseable {
     private ByteBuffer key = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
     private ByteBuffer value = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
 
-    /** A part of this group has been written without a sync. */
-    private boolean dirty;
-
     /** The destination of writes: RocksDB, a replication group, or a test that injects faults. */
     interface Sink {
         void write(WriteBatch part, boolean sync) throws RocksDBException;
@@ -46,41 +44,47 @@ final class BatchWriter implements Batch.Visitor, AutoCloseable {
         this.synced = sync == Sync.COMMIT;
     }
 
-    /** Adds a batch to the group. */
-    void add(Batch batch) throws RocksDBException {
-        if (part.getDataSize() > MAX_PART_BYTES) {
-            sink.write(part, false);
-            part.clear();
-            dirty = true;
+    /**
+     * Commits the requests that are not refused. After a failure, any prefix of them may be stored.
+     */
+    void write(List<WriteRequest> group) throws RocksDBException {
+        part.clear();
+        boolean unsynced = false;
+        for (WriteRequest request : group) {
+            if (part.getDataSize() > MAX_PART_BYTES) {
+                sink.write(part, false);
+                part.clear();
+                unsynced = true;
+            }
+            add(request);
         }
+        if (part.count() > 0 || unsynced) {
+            sink.write(part, synced);
+        }
+    }
+
+    /**
+     * Commits a group whose write has failed. Puts and deletes can be repeated, but only all at
+     * once: a crash must not leave a repeated put without the later delete that was stored before.
+     * Writes to the write-ahead log even if the group is empty, which tests the disk.
+     */
+    void rewrite(List<WriteRequest> group) throws RocksDBException {
+        part.clear();
+        part.putLogData(PROBE);
+        for (WriteRequest request : group) {
+            add(request);
+        }
+        sink.write(part, synced);
+    }
+
+    private void add(WriteRequest request) throws RocksDBException {
         try {
-            batch.forEach(this);
+            if (!request.isRefused()) {
+                request.batch().forEach(this);
+            }
         } catch (NativeFailure e) {
             throw e.reason;
         }
-    }
-
-    /** Writes the rest of the group, which is committed when this returns. */
-    void commit() throws RocksDBException {
-        if (part.count() > 0 || dirty) {
-            sink.write(part, synced);
-            part.clear();
-            dirty = false;
-        }
-    }
-
-    /** Writes a no-op to the write-ahead log, to test whether the disk accepts writes. */
-    void probe() throws RocksDBException {
-        part.clear();
-        part.putLogData(PROBE);
-        sink.write(part, synced);
-        part.clear();
-    }
-
-    /** Discards the group. Parts that were already written may or may not persist. */
-    void discard() {
-        part.clear();
-        dirty = false;
     }
 
     @Override

@@ -34,6 +34,16 @@ final class CloseGuard {
         }
     }
 
+    /** Waits for running operations, and keeps others waiting while it reopens the database. */
+    void reopen(Database database) throws RocksDBException {
+        lock.writeLock().lock();
+        try {
+            database.reopen();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
     /** Waits for running operations, then runs the action; false if already closed. */
     boolean close(Runnable action) {
         lock.writeLock().lock();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -28,41 +29,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An open RocksDB with one column family for each kind of entry. Any thread may use it until {@link
- * #close}; {@link CloseGuard} keeps that from running concurrently with other calls.
+ * #close}; {@link CloseGuard} keeps that and {@link #reopen} from running concurrently with other
+ * calls.
  */
 final class Database implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
     private final StoreDirectory storeDirectory;
     private final RocksDbOptions options;
-    private final RocksDB rocks;
+    private final Path storePath;
     private final Map<Kind, ColumnFamilyHandle> columns = new EnumMap<>(Kind.class);
-    private final List<ColumnFamilyHandle> handles;
+    private final List<ColumnFamilyHandle> handles = new ArrayList<>();
     private final WriteOptions synced = new WriteOptions().setSync(true);
     private final WriteOptions unsynced = new WriteOptions();
 
     private final CommitWatermark watermark;
     private final boolean syncsCommits;
-    private final SpaceReclaimer reclaimer = new SpaceReclaimer(this);
-    private DataLoss loss = DataLoss.NONE;
+    private volatile DataLoss loss = DataLoss.NONE;
 
-    private Database(
-            StorageSettings settings,
-            StoreDirectory storeDirectory,
-            RocksDbOptions options,
-            RocksDB rocks,
-            List<ColumnFamilyHandle> handles)
-            throws IOException {
+    /** Null while RocksDB is not open, as after a failed {@link #reopen}. */
+    private volatile @Nullable RocksDB rocks;
+
+    private volatile @Nullable SpaceReclaimer reclaimer;
+
+    private Database(StorageSettings settings, StoreDirectory storeDirectory) throws IOException {
         this.watermark = new CommitWatermark(settings.directory());
         this.syncsCommits = settings.sync() == Sync.COMMIT;
         this.storeDirectory = storeDirectory;
-        this.options = options;
-        this.rocks = rocks;
-        this.handles = handles;
-        Kind[] kinds = Kind.values();
-        for (int i = 0; i < kinds.length; i++) {
-            columns.put(kinds[i], handles.get(i + 1));
-        }
+        this.storePath = settings.directory();
+        this.options = new RocksDbOptions(settings);
     }
 
     /** Opens or creates a store. */
@@ -83,53 +78,94 @@ final class Database implements AutoCloseable {
     private static Database open(StorageSettings settings, StoreDirectory storeDirectory)
             throws IOException {
         loadLibrary(storeDirectory.library());
-        RocksDbOptions options = new RocksDbOptions(settings);
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
-        String path = storeDirectory.database().toString();
-        options.database().setCreateIfMissing(storeDirectory.isNew());
-        WalQuarantine quarantine = new WalQuarantine(settings.directory());
+        Database database = new Database(settings, storeDirectory);
         try {
-            if (!storeDirectory.isNew()) {
-                ManifestCheck.verify(storeDirectory.database());
-                checkColumns(path);
-            }
-            quarantine.prepare();
-            if (!storeDirectory.isNew()) {
-                for (Path log : RecyclableHeaders.affectedLogs(storeDirectory.database())) {
-                    RecyclableHeaders.invalidate(log);
-                }
-            }
-            RocksDB rocks = RocksDB.open(options.database(), path, descriptors(options), handles);
+            database.recover();
             storeDirectory.markOpened();
-            Database database = new Database(settings, storeDirectory, options, rocks, handles);
-            database.verifyRecovery(quarantine);
-            database.reclaimer.start();
             return database;
         } catch (RocksDBException e) {
-            options.close();
-            quarantine.discard();
+            database.close();
             throw new StoreException(
                     "cannot open the store in %s, it is left as it is: %s"
                             .formatted(settings.directory(), e.getMessage()),
                     e);
+        } catch (IOException | RuntimeException e) {
+            // RocksDB would otherwise keep its lock, and refuse every later attempt of this
+            // process.
+            database.close();
+            throw e;
         }
     }
 
-    /** The watermark is lowered last, so that a crash in between cannot hide a loss. */
-    private void verifyRecovery(WalQuarantine quarantine) throws IOException {
+    /** Opens RocksDB; returns the number of committed writes that are missing. */
+    private long recover() throws IOException, RocksDBException {
+        WalQuarantine quarantine = new WalQuarantine(storePath);
         try {
-            long recovered = rocks.getLatestSequenceNumber();
-            long lost = Math.max(0, watermark.read() - recovered);
-            if (lost > 0) {
-                quarantine.keep(lost);
-            } else {
-                quarantine.discard();
-            }
-            loss = new DataLoss(lost, quarantine.kept());
-            watermark.write(recovered);
-        } catch (IOException e) {
-            close();
+            rocks = openRocks(quarantine);
+        } catch (RocksDBException e) {
+            quarantine.discard();
             throw e;
+        }
+        Kind[] kinds = Kind.values();
+        for (int i = 0; i < kinds.length; i++) {
+            columns.put(kinds[i], handles.get(i + 1));
+        }
+        long lost = verifyRecovery(quarantine);
+        SpaceReclaimer started = new SpaceReclaimer(this);
+        reclaimer = started;
+        started.start();
+        return lost;
+    }
+
+    private RocksDB openRocks(WalQuarantine quarantine) throws IOException, RocksDBException {
+        String path = directory().toString();
+        options.database().setCreateIfMissing(storeDirectory.isNew());
+        if (!storeDirectory.isNew()) {
+            ManifestCheck.verify(directory());
+            checkColumns(path);
+        }
+        quarantine.prepare();
+        if (!storeDirectory.isNew()) {
+            for (Path log : RecyclableHeaders.affectedLogs(directory())) {
+                RecyclableHeaders.invalidate(log);
+            }
+        }
+        return RocksDB.open(options.database(), path, descriptors(options), handles);
+    }
+
+    /** The watermark is lowered last, so that a crash in between cannot hide a loss. */
+    private long verifyRecovery(WalQuarantine quarantine) throws IOException {
+        long recovered = rocks().getLatestSequenceNumber();
+        long lost = Math.max(0, watermark.read() - recovered);
+        if (lost > 0) {
+            quarantine.keep(lost);
+        } else {
+            quarantine.discard();
+        }
+        loss = new DataLoss(loss.writes() + lost, quarantine.kept());
+        watermark.write(recovered);
+        return lost;
+    }
+
+    /**
+     * Recovers as after a crash, which is the only way to clear most of RocksDB's write errors. The
+     * directory stays locked.
+     *
+     * @throws RocksDBException also if committed writes are missing
+     */
+    void reopen() throws RocksDBException {
+        try {
+            closeRocks();
+        } catch (RocksDBException e) {
+            LOG.debug("RocksDB repeats the error that stopped it", e);
+        }
+        try {
+            long lost = recover();
+            if (lost > 0) {
+                throw new RocksDBException(lost + " committed writes are lost");
+            }
+        } catch (IOException e) {
+            throw new RocksDBException(e.toString());
         }
     }
 
@@ -205,12 +241,30 @@ final class Database implements AutoCloseable {
         return column;
     }
 
-    SpaceReclaimer reclaimer() {
+    /** Null while RocksDB is not open. */
+    @Nullable SpaceReclaimer reclaimer() {
         return reclaimer;
     }
 
+    /** Makes deleted entries be compacted sooner. */
+    void diskNearlyFull() {
+        SpaceReclaimer running = reclaimer;
+        if (running != null) {
+            running.diskNearlyFull();
+        }
+    }
+
     RocksDB rocks() {
-        return rocks;
+        RocksDB open = rocks;
+        if (open == null) {
+            throw new StoreException("the store is waiting for its disk");
+        }
+        return open;
+    }
+
+    /** The store's own directory, which contains {@link #directory}. */
+    Path storePath() {
+        return storePath;
     }
 
     Path directory() {
@@ -218,21 +272,26 @@ final class Database implements AutoCloseable {
     }
 
     void write(WriteBatch batch, boolean sync) throws RocksDBException {
-        rocks.write(sync ? synced : unsynced, batch);
+        rocks().write(sync ? synced : unsynced, batch);
         if (sync || !syncsCommits) {
-            watermark.write(rocks.getLatestSequenceNumber());
+            watermark.write(rocks().getLatestSequenceNumber());
         }
     }
 
     /** A numeric RocksDB property of a kind's column family. */
     long property(Kind kind, String name) throws RocksDBException {
-        return rocks.getLongProperty(column(kind), name);
+        return rocks().getLongProperty(column(kind), name);
+    }
+
+    /** How many flushes and compactions have failed since RocksDB was opened. */
+    long backgroundErrors() throws RocksDBException {
+        return rocks().getLongProperty("rocksdb.background-errors");
     }
 
     /** Bytes that flushes and compactions of a kind wrote since the start. */
     long written(Kind kind) throws RocksDBException {
         String gibibytes =
-                rocks.getMapProperty(column(kind), "rocksdb.cfstats")
+                rocks().getMapProperty(column(kind), "rocksdb.cfstats")
                         .getOrDefault("compaction.Sum.WriteGB", "0");
         return (long) (Double.parseDouble(gibibytes) * (1L << 30));
     }
@@ -240,13 +299,13 @@ final class Database implements AutoCloseable {
     /** Flushes all memtables, so that RocksDB can delete its WAL files. */
     void flush() throws RocksDBException {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            rocks.flush(options, List.copyOf(columns.values()));
+            rocks().flush(options, List.copyOf(columns.values()));
         }
     }
 
     /** Creates a RocksDB checkpoint, with hard links if it is on the same file system. */
     void checkpoint(Path target) throws RocksDBException {
-        try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+        try (Checkpoint checkpoint = Checkpoint.create(rocks())) {
             checkpoint.createCheckpoint(target.toString());
         }
     }
@@ -254,17 +313,18 @@ final class Database implements AutoCloseable {
     /** Flushes first, so that the next start has no write-ahead log to replay. */
     @Override
     public void close() {
-        reclaimer.close();
+        stopReclaimer();
         try {
-            flush();
+            if (rocks != null) {
+                flush();
+            }
         } catch (RocksDBException e) {
             LOG.warn(
                     "cannot flush; committed writes stay in the write-ahead log: {}",
                     e.getMessage());
         }
-        handles.forEach(ColumnFamilyHandle::close);
         try {
-            rocks.closeE();
+            closeRocks();
         } catch (RocksDBException e) {
             LOG.error("the store was not closed cleanly; committed writes are safe", e);
         }
@@ -275,6 +335,25 @@ final class Database implements AutoCloseable {
             watermark.close();
         } catch (IOException e) {
             LOG.warn("cannot release the lock of the store", e);
+        }
+    }
+
+    private void stopReclaimer() {
+        SpaceReclaimer running = reclaimer;
+        reclaimer = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    private void closeRocks() throws RocksDBException {
+        stopReclaimer();
+        RocksDB open = rocks;
+        rocks = null;
+        handles.forEach(ColumnFamilyHandle::close);
+        handles.clear();
+        if (open != null) {
+            open.closeE();
         }
     }
 }

@@ -23,7 +23,11 @@ final class GroupCommit {
 
     private final BatchWriter writer;
     private final StoreHealth health;
-    private final SpaceReclaimer reclaimer;
+    private final Database database;
+
+    /** Null for a replicated store, whose replica looks after the disk. */
+    private final @Nullable DiskRecovery recovery;
+
     private final long limit;
 
     /** Guarded by the lock. */
@@ -47,13 +51,15 @@ final class GroupCommit {
     GroupCommit(
             BatchWriter writer,
             StoreHealth health,
-            SpaceReclaimer reclaimer,
+            Database database,
+            @Nullable DiskRecovery recovery,
             long limit,
             CommitPacer pacer) {
         this.pacer = pacer;
         this.writer = writer;
         this.health = health;
-        this.reclaimer = reclaimer;
+        this.database = database;
+        this.recovery = recovery;
         this.limit = limit;
         this.thread = Thread.ofPlatform().name("rotamq-storage").daemon().unstarted(this::run);
     }
@@ -134,14 +140,17 @@ final class GroupCommit {
     private void run() {
         try {
             for (List<WriteRequest> group = take(); group != null; group = take()) {
+                health.busy();
                 checkDisk();
                 if (!group.isEmpty()) {
                     commit(group);
                     group.clear();
                 }
+                health.idle();
             }
         } catch (Throwable e) {
             health.failed(e);
+            health.restartWouldHelp();
         } finally {
             health.closed();
             refuseRemaining();
@@ -168,16 +177,24 @@ final class GroupCommit {
     }
 
     private void checkDisk() {
-        if (health.checkDiskIfDue()) {
-            try {
-                writer.probe();
-                health.probeSucceeded();
-            } catch (RocksDBException e) {
-                health.failed(e);
-            }
-        }
+        health.checkDiskIfDue();
         if (health.isNearlyFull()) {
-            reclaimer.diskNearlyFull();
+            database.diskNearlyFull();
+        }
+        if (recovery != null) {
+            recovery.checkIfDue(this::cannotWait);
+        } else if (health.hasFailed()) {
+            health.restartWouldHelp();
+        }
+    }
+
+    /** A full queue blocks the shards, and with them the traffic that needs no storage. */
+    private boolean cannotWait() {
+        lock.lock();
+        try {
+            return closing || lock.hasWaiters(notFull);
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -246,14 +263,24 @@ final class GroupCommit {
             for (; prepared < group.size(); prepared++) {
                 prepare(group.get(prepared));
             }
-            writer.commit();
+            persist(group);
         } catch (Throwable e) {
-            writer.discard();
             refuseAll(group, prepared, health.failed(e));
         }
     }
 
-    private void prepare(WriteRequest request) throws RocksDBException {
+    private void persist(List<WriteRequest> group) throws RocksDBException {
+        try {
+            writer.write(group);
+        } catch (RocksDBException e) {
+            if (recovery == null) {
+                throw e;
+            }
+            recovery.retry(group, e, this::cannotWait);
+        }
+    }
+
+    private void prepare(WriteRequest request) {
         request.prepare();
         Failure refusal = health.refusal(request);
         if (refusal != null) {
@@ -262,7 +289,6 @@ final class GroupCommit {
             return;
         }
         counts.addEntries(request.batch().entries());
-        writer.add(request.batch());
     }
 
     /**

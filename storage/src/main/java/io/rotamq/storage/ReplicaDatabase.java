@@ -172,7 +172,7 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** Reports a nearly full disk, so that deleted entries are compacted sooner. */
     public void reclaimSpace() {
-        database.reclaimer().diskNearlyFull();
+        database.diskNearlyFull();
     }
 
     /** The size of the SST files that only a {@link #checkpoint} still keeps on disk. */

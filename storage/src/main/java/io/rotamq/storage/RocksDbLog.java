@@ -30,9 +30,6 @@ public final class RocksDbLog implements Log {
     private long next;
     private long first;
 
-    /** A failed write may have left records after the end; the next append deletes them. */
-    private boolean dirtyTail;
-
     /** Everything before it is committed. */
     private volatile long end;
 
@@ -118,7 +115,6 @@ public final class RocksDbLog implements Log {
                 new LogWrite(epoch, bytes, answer) {
                     @Override
                     long fill(Batch batch) {
-                        truncatesTail = dirtyTail;
                         extra.accept(batch);
                         return put(records, batch);
                     }
@@ -131,9 +127,6 @@ public final class RocksDbLog implements Log {
     }
 
     private long put(List<byte[]> records, Batch batch) {
-        if (dirtyTail) {
-            batch.deleteRange(Kind.LOG, keys.record(next), keys.record(Long.MAX_VALUE));
-        }
         long from = next;
         LogChunk.put(batch, keys.name(), from, records);
         next += records.size();
@@ -279,9 +272,6 @@ public final class RocksDbLog implements Log {
         private @Nullable Refusal refusal;
         private long result;
 
-        /** This request deletes the records that a failed write may have left. */
-        boolean truncatesTail;
-
         /** The state to restore if this request fails. */
         private long nextBefore;
 
@@ -335,7 +325,6 @@ public final class RocksDbLog implements Log {
                 answer.refused(reason);
                 return;
             }
-            dirtyTail &= !truncatesTail;
             end = Math.max(end, next);
             start = first;
             answer.done(result);
@@ -343,7 +332,6 @@ public final class RocksDbLog implements Log {
 
         @Override
         void failed(Failure failure) {
-            dirtyTail |= failure.cause() == Failure.Cause.UNKNOWN;
             answer.refused(new Refusal.Failed(failure));
         }
     }

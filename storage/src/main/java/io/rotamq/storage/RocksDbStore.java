@@ -6,9 +6,11 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,10 @@ public final class RocksDbStore implements Store, AutoCloseable {
                 new GroupCommit(
                         writer,
                         health,
-                        database.reclaimer(),
+                        database,
+                        replicator == null
+                                ? new DiskRecovery(database, guard, writer, health)
+                                : null,
                         settings.queueLimit(),
                         new CommitPacer(replicator != null));
         this.storeReader =
@@ -151,6 +156,45 @@ public final class RocksDbStore implements Store, AutoCloseable {
         return outage == null ? health.state() : outage;
     }
 
+    /** As {@link #state}, but also unavailable while one commit takes longer than the limit. */
+    @Internal
+    public State state(Duration commitLimit) {
+        State state = state();
+        Duration busy = health.busyFor();
+        return state instanceof State.Failed
+                        || state instanceof State.Unavailable
+                        || busy.compareTo(commitLimit) <= 0
+                ? state
+                : new State.Unavailable(
+                        "the store has not finished a commit for " + busy.toSeconds() + " s");
+    }
+
+    /** Why reads have failed in the last seconds; empty if none has. */
+    @Internal
+    public String readProblem() {
+        return storeReader.problem();
+    }
+
+    @Internal
+    public long failedReads() {
+        return storeReader.failures();
+    }
+
+    /** How often commits had to wait for disk space, inodes or file descriptors. */
+    @Internal
+    public long outages() {
+        return health.outages();
+    }
+
+    /**
+     * Runs an action once the store has failed and a new one on its directory would work. The
+     * action may run on the storage thread, and must not block.
+     */
+    @Internal
+    public void onRestartable(Runnable action) {
+        health.onRestartable(action);
+    }
+
     @Override
     public long spareBytes() {
         return health.spareBytes();
@@ -210,7 +254,7 @@ public final class RocksDbStore implements Store, AutoCloseable {
 
     /** For tests, which do not wait for its timer. */
     SpaceReclaimer reclaimer() {
-        return database.reclaimer();
+        return Objects.requireNonNull(database.reclaimer());
     }
 
     /** Committed writes that were found missing when the store was opened. */

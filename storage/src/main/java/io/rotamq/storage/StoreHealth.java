@@ -5,10 +5,10 @@ import io.rotamq.core.port.Store.State;
 import io.rotamq.core.port.StoreException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +24,7 @@ final class StoreHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
     private static final State ACCEPTING = new State.Accepting();
+    private static final long IDLE = Long.MIN_VALUE;
 
     private final FreeSpace space;
     private final long reserve;
@@ -33,8 +34,15 @@ final class StoreHealth {
     private @Nullable Failure fatal;
     private long lastCheck;
 
-    /** A write failed for lack of disk space, and none has succeeded since. */
-    private boolean full;
+    private final AtomicLong outages = new AtomicLong();
+
+    /** When the storage thread began its present work; {@link #IDLE} if it has none. */
+    private volatile long busySince = IDLE;
+
+    /** Taken when it runs. */
+    private final AtomicReference<@Nullable Runnable> restart = new AtomicReference<>();
+
+    private volatile boolean restartable;
 
     StoreHealth(FreeSpace space, long reserve, Supplier<String> nodesNearlyFull) {
         this.nodesNearlyFull = nodesNearlyFull;
@@ -45,6 +53,29 @@ final class StoreHealth {
 
     State state() {
         return state;
+    }
+
+    /** How long the storage thread has been at its present commit. */
+    Duration busyFor() {
+        long since = busySince;
+        return Duration.ofNanos(since == IDLE ? 0 : System.nanoTime() - since);
+    }
+
+    void busy() {
+        busySince = System.nanoTime();
+    }
+
+    void idle() {
+        busySince = IDLE;
+    }
+
+    /** How often commits had to wait for the disk. */
+    long outages() {
+        return outages.get();
+    }
+
+    boolean hasFailed() {
+        return fatal != null;
     }
 
     long spareBytes() {
@@ -67,80 +98,85 @@ final class StoreHealth {
         return null;
     }
 
-    /**
-     * Checks free space if a check is due. Returns true if a full disk has space again, which a
-     * probe write must confirm.
-     */
-    boolean checkDiskIfDue() {
-        if (System.nanoTime() - lastCheck < CHECK_INTERVAL.toNanos()) {
-            return false;
+    void checkDiskIfDue() {
+        if (System.nanoTime() - lastCheck >= CHECK_INTERVAL.toNanos()) {
+            checkDisk();
         }
-        return checkDisk();
     }
 
-    private boolean checkDisk() {
+    private void checkDisk() {
         lastCheck = System.nanoTime();
         if (fatal != null) {
-            return false;
+            return;
         }
         try {
-            return update(space.bytes());
+            update(space.bytes());
         } catch (IOException e) {
             LOG.warn("cannot measure the free disk space", e);
-            return false;
         }
     }
 
     /** Writes resume only 10% above the reserve, so that the state does not flap. */
-    private boolean update(long free) {
+    private void update(long free) {
         spareBytes = free - reserve;
         if (free < reserve) {
             if (!isNearlyFull()) {
                 LOG.warn("the disk is nearly full: {}", describe(free, reserve));
             }
             state = new State.NearlyFull(free, reserve);
-            return false;
-        }
-        if (isNearlyFull() && free >= reserve + reserve / 10) {
-            if (full) {
-                return true;
-            }
+        } else if (!isNearlyFull()) {
+            state = ACCEPTING;
+        } else if (free >= reserve + reserve / 10) {
             LOG.info("the disk has space again: {} bytes are free", free);
             state = ACCEPTING;
         }
-        return false;
     }
 
-    /** The probe write succeeded. */
-    void probeSucceeded() {
-        full = false;
+    /** Commits wait until {@link #resumed}. */
+    void waiting(String cause) {
+        if (!(state instanceof State.Unavailable)) {
+            LOG.error("cannot write to the disk; commits wait until that works again: {}", cause);
+            outages.incrementAndGet();
+        }
+        state = new State.Unavailable("the store waits for its disk: " + cause);
+    }
+
+    void resumed() {
+        LOG.info("the disk takes writes again");
+        busy();
         checkDisk();
     }
 
     /** Records a failed write; returns the failure to report to its requests. */
     Failure failed(Throwable e) {
         String message = "storage failed: " + e.getMessage();
-        if (isNoSpace(e)) {
-            // RocksDB resumes by itself when there is space; until then each write fails like this.
-            if (!full) {
-                LOG.error("the disk is full: {}", e.getMessage());
-            }
-            full = true;
-            state = new State.NearlyFull(0, reserve);
-        } else if (e instanceof StoreException) {
-            // A replicated store lost its writer's role, which is routine.
-            stop(new Failure(Failure.Cause.CLOSED, message));
-        } else {
-            LOG.error("storage failed; all writes are refused until the broker restarts", e);
-            stop(new Failure(Failure.Cause.CLOSED, message));
+        // A StoreException means that a replicated store lost its writer's role, which is routine.
+        if (!(e instanceof StoreException)) {
+            LOG.error("storage failed; all writes are refused until the broker starts again", e);
         }
+        stop(new Failure(Failure.Cause.CLOSED, message));
         return new Failure(Failure.Cause.UNKNOWN, message);
     }
 
-    private static boolean isNoSpace(Throwable e) {
-        return e instanceof RocksDBException failure
-                && failure.getStatus() != null
-                && failure.getStatus().getSubCode() == Status.SubCode.NoSpace;
+    /** Any thread. */
+    void onRestartable(Runnable action) {
+        restart.set(action);
+        if (restartable) {
+            restartWouldHelp();
+        }
+    }
+
+    boolean awaitsRestart() {
+        return restart.get() != null;
+    }
+
+    /** The store has failed, and nothing suggests that a new one would. */
+    void restartWouldHelp() {
+        restartable = true;
+        Runnable action = restart.getAndSet(null);
+        if (action != null) {
+            action.run();
+        }
     }
 
     /** Refuses all further writes. */

@@ -6,6 +6,7 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Progress;
 import io.rotamq.core.port.Store.Visitor;
 import io.rotamq.core.port.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -20,6 +22,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,13 @@ final class StoreReader {
 
     private static final long READ_AHEAD = 2 << 20;
 
+    /** Failed reads are repeated well within this time, so one that persists stays reported. */
+    private static final long PROBLEM_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private record Problem(String message, long at) {}
+
+    private final AtomicLong failures = new AtomicLong();
+    private volatile @Nullable Problem latest;
     private final Database database;
     private final CloseGuard guard;
     private final Runnable onFailure;
@@ -78,10 +88,8 @@ final class StoreReader {
         } catch (StoreException e) {
             callback.failed(new Failure(Failure.Cause.CLOSED, String.valueOf(e.getMessage())));
             return;
-        } catch (RocksDBException e) {
-            onFailure.run();
-            LOG.error("cannot read the store", e);
-            callback.failed(new Failure(Failure.Cause.UNKNOWN, "cannot read: " + e.getMessage()));
+        } catch (RocksDBException | RuntimeException e) { // a malformed entry must be answered too
+            callback.failed(failed(e));
             return;
         }
         try {
@@ -89,6 +97,35 @@ final class StoreReader {
         } catch (RuntimeException e) {
             LOG.error("the callback of a read failed", e);
         }
+    }
+
+    /** An I/O error may pass, so it gives the caller no reason to give the entries up. */
+    private Failure failed(Exception e) {
+        onFailure.run();
+        if (problem().isEmpty()) {
+            LOG.error("cannot read the store", e);
+        }
+        failures.incrementAndGet();
+        latest = new Problem("cannot read the store: " + e.getMessage(), System.nanoTime());
+        boolean mayPass =
+                e instanceof RocksDBException error
+                        && error.getStatus() != null
+                        && error.getStatus().getCode() == Status.Code.IOError;
+        return new Failure(
+                mayPass ? Failure.Cause.CLOSED : Failure.Cause.UNKNOWN,
+                "cannot read: " + e.getMessage());
+    }
+
+    /** Why reads have failed lately; empty if none has. */
+    String problem() {
+        Problem known = latest;
+        return known == null || System.nanoTime() - known.at() > PROBLEM_NANOS
+                ? ""
+                : known.message();
+    }
+
+    long failures() {
+        return failures.get();
     }
 
     void forEach(Kind kind, Visitor visitor, Progress progress) {

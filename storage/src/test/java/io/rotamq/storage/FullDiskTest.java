@@ -1,6 +1,8 @@
 package io.rotamq.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,9 +10,13 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Failure;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.State;
+import io.rotamq.core.port.StoreException;
+import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -26,6 +32,7 @@ import org.rocksdb.RocksDB;
 class FullDiskTest {
     private static final int MIB = 1 << 20;
     private static final int SIZE = 160 * MIB;
+    private static final int INODES = 500;
     private static final int VALUE = 64 << 10;
 
     @TempDir Path temporary;
@@ -43,7 +50,14 @@ class FullDiskTest {
     void mount() throws IOException {
         disk = Files.createDirectory(temporary.resolve("disk"));
         assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=" + SIZE, "tmpfs", disk.toString()),
+                run(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        "size=" + SIZE + ",nr_inodes=" + INODES,
+                        "tmpfs",
+                        disk.toString()),
                 "a file system can be mounted");
     }
 
@@ -96,31 +110,94 @@ class FullDiskTest {
 
     /** Without a reserve, writes fail with ENOSPC. */
     @Test
-    void survivesADiskWithoutAnySpace() throws IOException {
+    void commitsWaitForADiskWithoutAnySpace() throws IOException {
+        commitsWaitUntil(
+                () -> ballast(free() - 2L * MIB), () -> Files.delete(disk.resolve("ballast")));
+    }
+
+    @Test
+    void commitsWaitForADiskWithoutInodes() throws IOException {
+        Path files = disk.resolve("files");
+        commitsWaitUntil(() -> takeInodes(files), () -> DurableFiles.delete(files));
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void commitsWaitUntil(Step shortage, Step relief) throws IOException {
+        int written = 0;
         try (RocksDbStore store = open(0)) {
-            put(store, 0);
+            shortage.run();
+            do {
+                put(store, written++);
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(
+                                () ->
+                                        store.queuedBytes() == 0
+                                                || store.state() instanceof State.Unavailable);
+            } while (store.state() instanceof State.Accepting);
+            assertThat(Recorder.all(store, Kind.MESSAGE)).hasSizeBetween(written - 1, written);
+            relief.run();
             assertThat(recorder.settle()).isEmpty();
-            Path ballast = ballast(free() - 2L * MIB);
-            List<Failure.Cause> causes = List.of();
-            for (int i = 1; causes.isEmpty() && i < 200; i++) {
-                put(store, i);
-                causes = causes();
-            }
-            assertThat(causes).containsExactly(Failure.Cause.UNKNOWN);
-            assertThat(store.state()).isInstanceOf(State.NearlyFull.class);
-            Files.delete(ballast);
-            await().atMost(Duration.ofSeconds(60)).until(() -> accepts(store));
-            assertThat(store.state()).isInstanceOf(State.Accepting.class);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> store.state() instanceof State.Accepting);
+            assertThat(store.outages()).isOne();
         }
         try (RocksDbStore store = open(0)) {
-            List<String> found = Recorder.all(store, Kind.META);
-            assertThat(found).containsExactly("again=1");
+            assertThat(Recorder.all(store, Kind.MESSAGE)).hasSize(written);
+            assertThat(store.loss()).isEqualTo(DataLoss.NONE);
         }
     }
 
-    private boolean accepts(RocksDbStore store) {
-        recorder.put(store, Kind.META, "again", "1");
-        return recorder.settle().isEmpty();
+    @Test
+    void anIdleStoreNoticesAFlushThatHasFailed() throws IOException {
+        try (RocksDbStore store = open(0)) {
+            // More than the flush gains from the space that was allocated ahead for the log.
+            int count = 24;
+            for (int i = 0; i < count; i++) {
+                put(store, i);
+            }
+            assertThat(recorder.settle()).isEmpty();
+            Path ballast = ballast(free());
+            assertThatException().isThrownBy(() -> store.reclaimer().reclaim(true));
+            await().until(() -> store.state() instanceof State.Unavailable);
+            Files.delete(ballast);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> store.state() instanceof State.Accepting);
+            assertThat(Recorder.all(store, Kind.MESSAGE)).hasSize(count);
+        }
+    }
+
+    /** The failed attempt must not keep RocksDB's lock, whichever of its writes has failed. */
+    @Test
+    @Tag("full")
+    void opensAsSoonAsThereIsEnoughSpace() throws IOException {
+        open(0).close();
+        Path ballast = ballast(free());
+        for (int attempt = 0; attempt < 1_000; attempt++) {
+            try (RocksDbStore _ = open(0)) {
+                return;
+            } catch (StoreException e) {
+                assertThat(e).hasMessageContaining("No space left");
+            }
+            try (FileChannel file = FileChannel.open(ballast, StandardOpenOption.WRITE)) {
+                file.truncate(file.size() - 4_096);
+            }
+        }
+        fail("the store did not open");
+    }
+
+    private static void takeInodes(Path directory) throws IOException {
+        Files.createDirectory(directory);
+        assertThatException()
+                .isThrownBy(
+                        () -> {
+                            for (int i = 0; i < INODES; i++) {
+                                Files.createFile(directory.resolve("f" + i));
+                            }
+                        })
+                .withMessageContaining("No space left");
     }
 
     private List<Failure.Cause> causes() {

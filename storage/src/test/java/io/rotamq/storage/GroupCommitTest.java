@@ -31,6 +31,7 @@ class GroupCommitTest {
     private final List<Boolean> writes = new CopyOnWriteArrayList<>();
     private final List<String> told = new CopyOnWriteArrayList<>();
     private volatile @Nullable Error fault;
+    private volatile @Nullable String diskError;
     private RocksDbStore store;
 
     @BeforeEach
@@ -46,6 +47,9 @@ class GroupCommitTest {
                                     awaitGate();
                                     if (fault != null) {
                                         throw fault;
+                                    }
+                                    if (diskError != null) {
+                                        throw new RocksDBException(diskError);
                                     }
                                     writes.add(sync);
                                     sink.write(part, sync);
@@ -160,6 +164,65 @@ class GroupCommitTest {
         write(put("late", 1));
         await().atMost(Duration.ofMinutes(1)).until(() -> told.size() == 4);
         assertThat(told).last().isEqualTo("CLOSED");
+    }
+
+    @Test
+    void aFailedStoreAsksForARestartOnlyOnceItsWritesWork() {
+        AtomicInteger restarts = new AtomicInteger();
+        store.onRestartable(restarts::incrementAndGet);
+        diskError = "Input/output error";
+        guard.countDown();
+        write(put("k", 1));
+        await().until(() -> told.contains("UNKNOWN"));
+        await().during(Duration.ofMillis(1_500)).until(() -> restarts.get() == 0);
+        diskError = null;
+        await().atMost(Duration.ofMinutes(1)).until(() -> restarts.get() == 1);
+        assertThat(store.state()).isInstanceOf(State.Failed.class);
+    }
+
+    @Test
+    void aStorageThreadThatDiesAsksForARestart() {
+        AtomicInteger restarts = new AtomicInteger();
+        store.onRestartable(restarts::incrementAndGet);
+        fault = new AssertionError("a fault that the probe meets too");
+        guard.countDown();
+        write(put("k", 1));
+        await().atMost(Duration.ofMinutes(1)).until(() -> restarts.get() == 1);
+        assertThat(store.state()).isInstanceOf(State.Failed.class);
+    }
+
+    @Test
+    void aGroupThatLackedFileDescriptorsIsWrittenAgain() {
+        diskError = "While open a file for appending: 000012.log: Too many open files";
+        guard.countDown();
+        write(put("large", 3 << 20));
+        await().until(() -> store.state() instanceof State.Unavailable);
+        diskError = null;
+        await().atMost(Duration.ofMinutes(1)).until(() -> !told.isEmpty());
+        assertThat(told).containsExactly("committed");
+        assertThat(writes).containsExactly(true);
+        assertThat(Recorder.all(store, Kind.META)).hasSize(1);
+    }
+
+    @Test
+    void aShortageFailsTheStoreRatherThanBlockItsWriters() {
+        diskError = "No space left on device";
+        guard.countDown();
+        for (int i = 0; i < 30; i++) {
+            write(put("k" + i, 1_000));
+        }
+        await().until(() -> told.size() == 30);
+        assertThat(told).startsWith("UNKNOWN").doesNotContain("committed");
+        assertThat(store.state()).isInstanceOf(State.Failed.class);
+    }
+
+    @Test
+    void aDiskThatHangsIsReportedUntilItAnswers() {
+        Duration limit = Duration.ofMillis(100);
+        write(put("k", 1));
+        await().until(() -> store.state(limit) instanceof State.Unavailable);
+        guard.countDown();
+        await().until(() -> store.state(limit) instanceof State.Accepting);
     }
 
     @Test

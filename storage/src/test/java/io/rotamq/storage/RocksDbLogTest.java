@@ -8,6 +8,7 @@ import io.rotamq.core.port.Log.Cursor;
 import io.rotamq.core.port.LogContract;
 import io.rotamq.core.port.Store.State;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,23 +62,26 @@ class RocksDbLogTest extends LogContract {
         return new RocksDBException(new Status(Status.Code.IOError, code, "eio"));
     }
 
-    /** The failed batch did reach the disk, and is longer than the one that replaces it. */
+    /** The failed write did reach the disk. */
     @Test
-    void theNextAppendRemovesAFailedOne() {
-        RocksDbLog log = Objects.requireNonNull(store).log("test");
+    void anAppendThatMeetsAFullDiskIsStoredOnceWhenThereIsSpace() {
+        RocksDbStore all = Objects.requireNonNull(store);
+        RocksDbLog log = all.log("test");
         log.takeover(1, answer());
         append(log, "a");
         full = true;
-        append(log, "b", "c", "d");
+        log.append(1, Stream.of("b", "c", "d").map(Recorder::bytes).toList(), answer());
+        await().until(() -> all.state() instanceof State.Unavailable);
+        log.append(1, List.of(Recorder.bytes("e")), answer());
+        assertThat(heard).hasSize(2);
         full = false;
-        await().until(() -> Objects.requireNonNull(store).state() instanceof State.Accepting);
-        append(log, "e");
-        assertThat(heard).containsExactly("0", "0", "refused", "1");
+        await().atMost(Duration.ofMinutes(1)).until(() -> heard.size() == 4);
+        assertThat(heard).containsExactly("0", "0", "1", "4");
         close();
         open();
         Objects.requireNonNull(store).log("test").takeover(2, answer());
         await().until(() -> heard.size() == 5);
-        assertThat(heard).last().isEqualTo("2");
+        assertThat(heard).last().isEqualTo("5");
     }
 
     @Test

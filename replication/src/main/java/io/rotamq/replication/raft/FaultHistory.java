@@ -1,7 +1,6 @@
 package io.rotamq.replication.raft;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import io.rotamq.storage.integrity.DiskProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ final class FaultHistory {
     private static final long SERIES = Duration.ofMinutes(1).toNanos();
     private static final long RESTART = Duration.ofMillis(500).toNanos();
     private static final long RESTART_WHEN_DAMAGED = Duration.ofSeconds(10).toNanos();
-    private static final int PROBE_BYTES = 2 << 20;
 
     private final Path disk;
     private volatile @Nullable ReplicaFault latest;
@@ -31,13 +29,17 @@ final class FaultHistory {
 
     void add(ReplicaFault fault) {
         boolean inSeries = System.nanoTime() - failedAt < SERIES;
-        failures =
-                !fault.equals(ReplicaFault.CLOSED) && isWritable()
-                        ? (inSeries ? failures : 0) + 1
-                        : 0;
+        failures = mayBeDamage(fault) ? (inSeries ? failures : 0) + 1 : 0;
         failedAt = System.nanoTime();
         proven = fault.damaged();
         latest = new ReplicaFault(fault.reason(), proven || failures >= ATTEMPTS);
+    }
+
+    /** A replica that stops gives space back, so the probe alone would miss a full disk. */
+    private boolean mayBeDamage(ReplicaFault fault) {
+        return !fault.equals(ReplicaFault.CLOSED)
+                && !DiskProbe.isShortage(fault.reason())
+                && DiskProbe.isWritable(disk);
     }
 
     @Nullable ReplicaFault latest() {
@@ -49,19 +51,5 @@ final class FaultHistory {
         return !proven
                 && System.nanoTime() - failedAt
                         > (failures < ATTEMPTS ? RESTART : RESTART_WHEN_DAMAGED);
-    }
-
-    private boolean isWritable() {
-        Path probe = disk.resolve("probe");
-        try {
-            try {
-                Files.write(probe, new byte[PROBE_BYTES]);
-            } finally {
-                Files.deleteIfExists(probe);
-            }
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }
