@@ -83,7 +83,12 @@ final class Coordinator implements ControlLoop.Step {
     public void run() throws IOException {
         List<ControlLoop.Step> steps = new ArrayList<>(List.of(this::maintain));
         stores.refresh();
-        register();
+        try {
+            register();
+        } catch (IOException cannotSaveRecords) {
+            maintain(); // which restarts replicas and frees space, and needs no records
+            throw cannotSaveRecords;
+        }
         if (unregistered.isEmpty()) {
             removals.forEach(local.records()::remove);
             expirePeers();

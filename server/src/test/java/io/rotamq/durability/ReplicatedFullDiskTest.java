@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,18 +36,20 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three replicas, of whose disks another program takes every byte. Without a reserve, publishes go
- * on until the Raft logs and databases fail. Jobs are queued in the store of the first node.
+ * on until the Raft logs and databases fail. Jobs are queued in the store of the first node, and in
+ * a stream.
  */
 @Tag("full")
 @Timeout(900)
 class ReplicatedFullDiskTest {
-    private static final ConnectPacket WORKER =
-            ConnectPacket.v5("worker").lasting(3_600).keepAlive(0);
-
     @TempDir Path directory;
     private final List<SmallDisk> disks = new ArrayList<>();
     private final List<BrokerProcess> nodes = new CopyOnWriteArrayList<>();
-    private final List<Integer> acknowledged = new ArrayList<>();
+
+    /** By publishing connection, since order holds within each. */
+    private final List<List<Integer>> acknowledged = new ArrayList<>();
+
+    private @Nullable RawClient publisher;
     private final Random random = new Random(1);
     private int published;
 
@@ -60,17 +63,21 @@ class ReplicatedFullDiskTest {
     void healsAfterAFollowersALeadersAndAllDisksWereFull() throws Exception {
         try (EtcdProcess etcd = EtcdProcess.start(directory)) {
             start(etcd);
+            try (Admin admin = nodes.getFirst().admin()) {
+                admin.streams("POST", "", "{'name':'s','topics':['jobs'],'partitions':1}");
+                admin.streams("POST", "/s/subscriptions", "{'share':'g','filter':'jobs'}");
+            }
             for (List<Integer> full : List.of(List.of(2), List.of(0), List.of(0, 1, 2))) {
                 awaitHealthy();
                 drain();
-                eventually().until(() -> tryPublish(1));
+                eventually().until(this::tryPublish);
                 fillUntilReplicasFail(full);
                 for (int node : full) {
                     disks.get(node).empty();
                 }
             }
             awaitHealthy();
-            eventually().until(() -> tryPublish(1));
+            eventually().until(this::tryPublish);
             drain();
         }
     }
@@ -111,42 +118,67 @@ class ReplicatedFullDiskTest {
                             for (int node : full) {
                                 disks.get(node).fillCompletely();
                             }
-                            tryPublish(1);
+                            tryPublish();
                             return full.stream().noneMatch(node -> health(node).equals("ready"));
                         });
     }
 
-    private boolean tryPublish(int node) {
+    private boolean tryPublish() {
         int number = published++;
-        byte[] payload = new byte[200_000];
+        byte[] payload = new byte[100_000];
         random.nextBytes(payload);
         ByteBuffer.wrap(payload).putInt(number);
-        try (RawClient publisher = RawClient.connect(nodes.get(node).port())) {
-            publisher.connect(ConnectPacket.v5("publisher"));
-            publisher.send(PublishPacket.of("jobs", "").qos(1, 1).payload(payload));
-            Received answer = publisher.poll(Duration.ofSeconds(3));
-            return answer != null && answer.code() < 0x80 && acknowledged.add(number);
-        } catch (AssertionError | UncheckedIOException refused) {
+        try {
+            RawClient client = publisher == null ? connectPublisher() : publisher;
+            client.send(PublishPacket.of("jobs", "").qos(1, 1).payload(payload));
+            return client.read(Duration.ofSeconds(3)).code() < 0x80
+                    && acknowledged.getLast().add(number);
+        } catch (AssertionError | UncheckedIOException unanswered) {
+            closePublisher();
             return false;
         }
     }
 
-    /** A job may come twice after a failure, and one that was not acknowledged may come too. */
+    private RawClient connectPublisher() {
+        RawClient client = RawClient.connect(nodes.get(1).port());
+        publisher = client;
+        acknowledged.add(new ArrayList<>());
+        client.connect(ConnectPacket.v5("publisher").keepAlive(0));
+        return client;
+    }
+
+    private void closePublisher() {
+        if (publisher != null) {
+            publisher.close();
+            publisher = null;
+        }
+    }
+
     private void drain() {
-        try (RawClient worker = RawClient.connect(nodes.getFirst().port())) {
-            worker.connect(WORKER);
-            worker.subscribe("jobs", 1);
+        closePublisher();
+        drain("reader", "jobs");
+        drain("worker", "$share/g/jobs");
+        acknowledged.clear();
+    }
+
+    /** A job may come twice after a failure, and one that was not acknowledged may come too. */
+    private void drain(String clientId, String filter) {
+        try (RawClient client = RawClient.connect(nodes.getFirst().port())) {
+            client.connect(ConnectPacket.v5(clientId).lasting(3_600).keepAlive(0));
+            client.subscribe(filter, 1);
             Set<Integer> received = new LinkedHashSet<>();
-            while (!received.containsAll(acknowledged)) {
-                Received job = worker.poll(Duration.ofSeconds(60));
-                assertThat(job).as("%s of %s have come", received, acknowledged).isNotNull();
-                worker.acknowledge(job);
+            while (!acknowledged.stream().allMatch(received::containsAll)) {
+                Received job = client.poll(Duration.ofSeconds(60));
+                assertThat(job).as("%s has %s of %s", clientId, received, acknowledged).isNotNull();
+                client.acknowledge(job);
                 received.add(ByteBuffer.wrap(job.payload()).getInt());
             }
-            received.retainAll(acknowledged);
-            assertThat(received).containsExactlyElementsOf(acknowledged);
-            acknowledged.clear();
-            worker.leave();
+            for (List<Integer> series : acknowledged) {
+                assertThat(received.stream().filter(series::contains))
+                        .as(clientId)
+                        .isEqualTo(series);
+            }
+            client.leave();
         }
     }
 

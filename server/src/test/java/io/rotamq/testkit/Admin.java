@@ -62,6 +62,18 @@ public final class Admin implements AutoCloseable {
         return new Answer(answer.statusCode(), answer.body());
     }
 
+    /**
+     * Calls a route under {@code /api/v1/streams}, which must succeed; single quotes are double.
+     */
+    public void streams(String method, String path, String json) {
+        HttpResponse<String> answer =
+                send(
+                        method,
+                        "/api/v1/streams" + path,
+                        BodyPublishers.ofString(json.replace('\'', '"')));
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
+    }
+
     /** All rules, as JSON. */
     public String rules() {
         HttpResponse<String> answer = send("GET", "/sharing/rules", BodyPublishers.noBody());
