@@ -25,6 +25,7 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.SysTopics;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.rule.RuleStore;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
@@ -48,12 +49,6 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     /** A route stores its shards as the bits of a {@code long}. */
     public static final int MAXIMUM_SHARDS = 64;
-
-    /**
-     * The {@linkplain io.rotamq.core.registry.NodeRecord#featureLevel feature level} that added
-     * paging.
-     */
-    private static final int PAGING_LEVEL = 1;
 
     private final SharedState shared;
     private final NodePort port;
@@ -324,15 +319,14 @@ public final class Node {
         return shared.pages();
     }
 
-    /**
-     * Lets queues begin to page only while no node is of a release that could not take them over.
-     */
+    /** Lets queues store only what every node could take over. */
     void checkPagingSupport() {
         if (cluster != null) {
-            shared.pages()
-                    .understoodByAll(
-                            cluster.membership().isComplete()
-                                    && cluster.nodesBelow(PAGING_LEVEL).isEmpty());
+            int level = cluster.membership().isComplete() ? NodeRecord.FEATURE_LEVEL : 0;
+            while (level > 0 && !cluster.nodesBelow(level).isEmpty()) {
+                level--;
+            }
+            shared.pages().understoodByAll(level);
         }
     }
 

@@ -21,11 +21,13 @@ final class CoreConfiguration {
                 sharing(configuration.sharing()),
                 tolerance(configuration.mqtt()),
                 CoreSettings.Paging.of(
-                        queueBytes(configuration),
-                        configuration.storage().residentMessages(),
-                        configuration.sessions().fixedLength(),
-                        configuration.sessions().fixedBytes(),
-                        configuration.storage().queueBytes() != StoreSettings.QUARTER_OF_DISK));
+                                queueBytes(configuration),
+                                configuration.storage().residentMessages(),
+                                configuration.sessions().fixedLength(),
+                                configuration.sessions().fixedBytes(),
+                                configuration.storage().queueBytes()
+                                        != StoreSettings.QUARTER_OF_DISK)
+                        .withOfflineGrace(configuration.sessions().offlineGrace().toMillis()));
     }
 
     /** The data directory exists by now, since the store is open. */

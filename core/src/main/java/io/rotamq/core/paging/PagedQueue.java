@@ -65,8 +65,8 @@ public final class PagedQueue<T> {
         /** The stored message of a tail entry; null if it has none. */
         @Nullable StoredMessage stored(T entry);
 
-        /** See {@link PageBudget#minimumQuota}. */
-        default long minimumQuota(boolean online) {
+        /** See {@link SpillPolicy#quota}. */
+        default long quota() {
             return 0;
         }
 
@@ -187,21 +187,16 @@ public final class PagedQueue<T> {
                 .anyMatch(segment -> !segment.isEmpty() && segment.firstArrival < arrival);
     }
 
-    /** The bytes at which the whole queue counts as full. */
-    public long quota(boolean online) {
-        return Math.max(pager.budget().quota(bytes, online), host.minimumQuota(online));
-    }
-
     /**
      * The bytes that the whole queue may hold after an addition. A quota that has shrunk stops its
      * growth, but takes nothing away.
      *
      * @param held the bytes before that addition
      */
-    public long byteLimit(long held, boolean online) {
+    public long byteLimit(long held) {
         // A drop usually frees more than was needed, which must not lower the limit each time.
         long slack = pager.budget().pageBytes() + bytes / Math.max(1, messages);
-        granted = Math.max(quota(online), Math.min(granted, held + slack));
+        granted = Math.max(host.quota(), Math.min(granted, held + slack));
         return granted;
     }
 
@@ -341,16 +336,10 @@ public final class PagedQueue<T> {
         }
     }
 
-    /**
-     * Whether the disk has room for more of this queue. It may always reuse the space that it had,
-     * or a budget that shrinks would move it into memory.
-     */
+    /** Whether the disk has room for more of this queue. */
     public boolean canSpill() {
-        PageBudget budget = pager.budget();
-        boolean overdraft = host.needsOverdraft();
-        long reusable = overdraft ? Math.max(peakBytes, budget.pageBytes()) : peakBytes;
         return pager.canWrite()
-                && (budget.hasRoom(overdraft) || (bytes < reusable && budget.limit() > 0));
+                && SpillPolicy.canSpill(pager.budget(), bytes, peakBytes, host.needsOverdraft());
     }
 
     /** False if it must be called again after a commit. */

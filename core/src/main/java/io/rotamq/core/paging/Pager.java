@@ -100,17 +100,8 @@ public final class Pager {
         context.mailbox().accept(task);
     }
 
-    /**
-     * Whether a queue may begin to page.
-     *
-     * @param overdraft see {@link PageBudget#hasRoom}
-     */
-    public boolean canPage(boolean overdraft) {
-        return budget.isEnabled() && budget.hasRoom(overdraft) && canWrite();
-    }
-
     /** Without a quorum, writes only wait. */
-    boolean canWrite() {
+    public boolean canWrite() {
         return journal.accepts() || journal.isUnavailable();
     }
 

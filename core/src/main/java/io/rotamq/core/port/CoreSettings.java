@@ -138,6 +138,7 @@ public record CoreSettings(
      * @param fixedBytes the same for {@link Sessions#maximumQueuedBytes}
      * @param fixedDisk whether the operator has set {@code maximumBytes}, so that its quotas may be
      *     below a queue's own limit
+     * @param offlineGrace milliseconds for which an offline session's queue goes on growing
      */
     public record Paging(
             long maximumBytes,
@@ -145,11 +146,34 @@ public record CoreSettings(
             int residentMessages,
             boolean fixedLength,
             boolean fixedBytes,
-            boolean fixedDisk) {
+            boolean fixedDisk,
+            long offlineGrace) {
         /** Below the lengths at which a backlog nears a default limit. */
         public static final int RESIDENT_MESSAGES = 8_192;
 
         public static final Paging OFF = of(0, RESIDENT_MESSAGES, true, true, true);
+
+        /** Without a grace for offline sessions. */
+        public Paging(
+                long maximumBytes,
+                int pageBytes,
+                int residentMessages,
+                boolean fixedLength,
+                boolean fixedBytes,
+                boolean fixedDisk) {
+            this(maximumBytes, pageBytes, residentMessages, fixedLength, fixedBytes, fixedDisk, 0);
+        }
+
+        public Paging withOfflineGrace(long millis) {
+            return new Paging(
+                    maximumBytes,
+                    pageBytes,
+                    residentMessages,
+                    fixedLength,
+                    fixedBytes,
+                    fixedDisk,
+                    millis);
+        }
 
         /** With the usual size of a page. */
         public static Paging of(

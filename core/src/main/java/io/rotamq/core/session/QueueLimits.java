@@ -3,23 +3,27 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.paging.PageBudget;
+import io.rotamq.core.paging.Pager;
+import io.rotamq.core.paging.QueueLimit;
+import io.rotamq.core.paging.QueueLimit.Reason;
+import io.rotamq.core.paging.SpillPolicy;
+import io.rotamq.core.paging.SpillPolicy.Client;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a session's queue within its bounds of length, bytes and age, and trims it when the node
  * reclaims memory. Owned by the session's shard.
  *
- * <p>A limit that the operator has set always holds. Otherwise a connected client's queue grows to
- * its quota, of disk if it can page and else of memory, and an offline client's stops growing. A
- * group's messages never page here: they wait in its backlog instead.
+ * <p>{@link SpillPolicy} decides how far it grows. A queue that may no longer grow keeps the length
+ * that it has reached. A group's messages never page here: they wait in its backlog instead.
  */
 final class QueueLimits {
     /** After so long without taking a message, a client is no longer absorbing a burst. */
@@ -36,6 +40,9 @@ final class QueueLimits {
 
     /** When the long queue was last seen to advance. */
     private long advancedAt = Long.MIN_VALUE;
+
+    /** When the client left, by the core's clock; {@code Long.MIN_VALUE} until that is known. */
+    private long leftAt = Long.MIN_VALUE;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean refusesShared;
@@ -119,12 +126,14 @@ final class QueueLimits {
                         || (length >= residentLength() && maximumLength(length) > length));
     }
 
-    private boolean canPage() {
-        MessageStore store = port.messageStore();
-        return store != null
-                && state.writer.isDurable()
-                && state.record().migrationState() == MigrationState.LOCAL
-                && store.pager().canPage(false);
+    boolean canPage() {
+        return obstacle() == null && pager().canWrite();
+    }
+
+    private @Nullable Reason obstacle() {
+        return state.record().migrationState() == MigrationState.LOCAL
+                ? SpillPolicy.obstacle(budget(), state.writer.isDurable(), false)
+                : Reason.MIGRATING;
     }
 
     /** Whether so many times what it holds in memory would be too much to stay there. */
@@ -133,15 +142,40 @@ final class QueueLimits {
     }
 
     private boolean exceedsMemory(int factor, long more) {
-        return budget().exceedsMemory(factor * (queue.bytes() + more), session.isOnline());
+        return SpillPolicy.exceedsMemory(
+                pager().budget(), factor * (queue.bytes() + more), session.isOnline());
     }
 
     private int residentLength() {
-        return Math.min(port.settings().sessions().maximumQueued(), budget().residentMessages());
+        return Math.min(
+                port.settings().sessions().maximumQueued(), pager().budget().residentMessages());
     }
 
-    private PageBudget budget() {
-        return Objects.requireNonNull(port.messageStore()).pager().budget();
+    private Pager pager() {
+        return Objects.requireNonNull(port.messageStore()).pager();
+    }
+
+    private @Nullable PageBudget budget() {
+        return port.messageStore() == null ? null : pager().budget();
+    }
+
+    /** See {@link SpillPolicy#quota}. */
+    long diskQuota(long onDisk, long offlineShare) {
+        CoreSettings.Sessions limits = port.settings().sessions();
+        PageBudget budget = pager().budget();
+        boolean online = session.isOnline();
+        long inMemory =
+                SpillPolicy.withoutPaging(
+                        budget,
+                        limits.maximumQueuedBytes(),
+                        queue.bytes(),
+                        online,
+                        !limits.dropOldest());
+        return SpillPolicy.quota(
+                budget,
+                onDisk,
+                online || SpillPolicy.keepsQuota(budget, client(), offlineShare),
+                inMemory);
     }
 
     /** The most messages that it may hold, if it held so many before the latest addition. */
@@ -153,10 +187,12 @@ final class QueueLimits {
         if (held < limit) {
             advancedAt = Long.MIN_VALUE;
             granted = limit;
-        } else {
-            granted = mayGrow() ? Integer.MAX_VALUE : (int) Math.min(granted, held);
+        } else if (mayGrow()) {
+            granted = Integer.MAX_VALUE;
+        } else if (granted == Integer.MAX_VALUE) {
+            granted = (int) Math.min(granted, held);
         }
-        return Math.max(limit, granted);
+        return granted;
     }
 
     private long maximumBytes(long held) {
@@ -164,9 +200,7 @@ final class QueueLimits {
         boolean fixed = port.settings().paging().fixedBytes();
         SessionPages pages = queue.pages();
         if (pages != null) {
-            return Math.min(
-                    fixed ? limit : Long.MAX_VALUE,
-                    pages.paged.byteLimit(held, session.isOnline()));
+            return SpillPolicy.limit(limit, fixed, pages.paged.byteLimit(held));
         }
         if (fixed || queue.bytes() <= limit) {
             return limit;
@@ -174,18 +208,69 @@ final class QueueLimits {
         return Math.max(Math.max(limit, held), mayGrow() ? port.memory().quota(held, true) : 0);
     }
 
-    /** A client that is taking over its connection or migrating counts as connected. */
     private boolean mayGrow() {
-        if (state.record().migrationState() != MigrationState.LOCAL) {
-            return true;
-        }
-        if (!session.isSuspended() && state.record().offlineSince() != SessionRecord.CONNECTED) {
-            return false;
-        }
         if (queue.hasAdvanced() || advancedAt == Long.MIN_VALUE) {
             advancedAt = port.now();
         }
-        return queue.pages() != null || canPage() || port.now() - advancedAt < STALL_MILLIS;
+        Client client = client();
+        return SpillPolicy.grows(reason(client), client);
+    }
+
+    private Reason reason(Client client) {
+        return SpillPolicy.reason(budget(), obstacle(), client, queue.pages() != null);
+    }
+
+    private Client client() {
+        SessionRecord record = state.record();
+        if (record.migrationState() != MigrationState.LOCAL) {
+            return Client.ACTIVE;
+        }
+        if (session.isSuspended() || record.offlineSince() == SessionRecord.CONNECTED) {
+            boolean stalled =
+                    advancedAt != Long.MIN_VALUE && port.now() - advancedAt >= STALL_MILLIS;
+            return stalled ? Client.STALLED : Client.ACTIVE;
+        }
+        if (leftAt == Long.MIN_VALUE) {
+            // It left an earlier process, or another node.
+            long wall = budget() == null ? record.offlineSince() : pager().clock().wallMillis();
+            leftAt = port.now() - Math.max(0, wall - record.offlineSince());
+        }
+        return port.now() - leftAt < port.settings().paging().offlineGrace()
+                ? Client.IN_GRACE
+                : Client.OFFLINE;
+    }
+
+    /** Starts the grace, which a later change of the wall clock does not affect. */
+    void disconnected() {
+        leftAt = port.now();
+    }
+
+    /** The limits that the next message would meet. */
+    QueueLimit describe() {
+        CoreSettings.Sessions own = port.settings().sessions();
+        CoreSettings.Paging paging = port.settings().paging();
+        Client client = client();
+        Reason reason = reason(client);
+        boolean grows = SpillPolicy.grows(reason, client);
+        SessionPages pages = queue.pages();
+        boolean spills = pages != null || obstacle() == null;
+        long reached = granted == Integer.MAX_VALUE ? queue.totalSize() : granted;
+        long length = grows ? QueueLimit.NONE : Math.max(own.maximumQueued(), reached);
+        long bytes =
+                Math.max(
+                        own.maximumQueuedBytes(),
+                        grows ? port.memory().quota(queue.bytes(), true) : 0);
+        if (spills) {
+            bytes = pages == null ? diskQuota(0, 0) : pages.quota();
+        }
+        return new QueueLimit(
+                paging.fixedLength() || (paging.fixedBytes() && grows) ? Reason.CONFIGURED : reason,
+                SpillPolicy.limit(own.maximumQueued(), paging.fixedLength(), length),
+                SpillPolicy.limit(
+                        own.maximumQueuedBytes(),
+                        paging.fixedBytes(),
+                        Math.max(bytes, queue.totalBytes())),
+                spills);
     }
 
     /** Lets it keep what it holds now: the client has connected, or its pages have migrated. */

@@ -5,6 +5,7 @@ import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.paging.QueueLimit;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
@@ -21,6 +22,7 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
@@ -236,8 +238,13 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         SessionPages pages = state.queue.pages();
         return pages == null
                 ? PagedUsage.NONE
-                : new PagedUsage(
-                        pages.paged.messages(), pages.paged.bytes(), pages.paged.quota(online));
+                : new PagedUsage(pages.paged.messages(), pages.paged.bytes(), pages.quota());
+    }
+
+    /** How far its queue may grow, and why. */
+    @Internal
+    public QueueLimit queueLimit() {
+        return outbox.limits.describe();
     }
 
     FailureCounts failureCounts() {
@@ -286,10 +293,14 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /** The same client is taking over the connection, so nothing is redispatched. */
     public void suspend() {
-        suspended |= online;
+        if (online) {
+            suspended = true;
+            outbox.limits.disconnected();
+        }
         online = false;
         sizeLimited = null;
         connectionDetails = null;
+
         outbox.suspend(groups.orderedGroups());
     }
 

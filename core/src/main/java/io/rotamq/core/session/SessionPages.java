@@ -7,10 +7,11 @@ import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
-import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -65,6 +66,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** Whether the latest read found nothing but messages to drop. */
     private boolean dropping;
+
+    private long bytesOnDisk;
+
+    /** What it has added to {@link PageBudget#offline}. */
+    private long offlineShare;
 
     private long waitingSince;
 
@@ -138,12 +144,16 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     @Override
-    public long minimumQuota(boolean online) {
-        CoreSettings.Sessions limits = session.port.settings().sessions();
-        return limits.dropOldest()
-                ? pager.budget()
-                        .minimumQuota(limits.maximumQueuedBytes(), state.queue.bytes(), online)
-                : pager.budget().minimumQuota(limits.maximumQueuedBytes());
+    public long quota() {
+        return session.outbox.limits.diskQuota(bytesOnDisk, offlineShare);
+    }
+
+    @Override
+    public void resized(long messages, long bytes) {
+        bytesOnDisk += bytes;
+        long share = session.isOnline() ? 0 : SpillPolicy.offlineShare(pager.budget(), bytesOnDisk);
+        pager.budget().addOffline(share - offlineShare);
+        offlineShare = share;
     }
 
     /**
@@ -171,7 +181,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         boolean drained = paged.segments().size() == 1 && first().isEmpty();
         if (drained
                 && (paged.tail().isEmpty()
-                        || !pager.canPage(false)
+                        || !session.outbox.limits.canPage()
                         || !session.outbox.limits.exceedsMemory(2))) {
             finish();
         } else if (!first().isEmpty() && wanted(first()) > 0) {
@@ -407,6 +417,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public boolean tick() {
+        resized(0, 0); // its client may have come or gone
         long now = pager.clock().millis();
         if (paged.segments().size() > 1) {
             checkSenders(now);

@@ -8,6 +8,7 @@ import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SegmentOrder;
+import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -147,7 +148,7 @@ final class BacklogLoader {
         int size = backlog.size() - (group.ordersByKey() ? 0 : group.pending.messages(0));
         return size <= 0
                 || (parts * size < budget.residentMessages()
-                        && !budget.exceedsMemory(bytes, group.isConsuming()));
+                        && !SpillPolicy.exceedsMemory(budget, bytes, group.isConsuming()));
     }
 
     /**

@@ -9,9 +9,8 @@ import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedQueue;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
+import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +57,11 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         updateLimit(0);
     }
 
-    /** Whether the group may begin to page. A limit per key could not be counted across pages. */
+    /** Whether the group's stored messages may begin to page. */
     static boolean canPage(Group group, @Nullable MessageStore store) {
-        boolean limitsKeys =
-                group.ordersByKey()
-                        && group.settings().backlog().fixed().contains(BacklogLimit.KEY_MESSAGES);
-        return store != null && !limitsKeys && store.pager().canPage(true);
+        return store != null
+                && group.quota.obstacle(store.pager().budget(), true) == null
+                && store.pager().canWrite();
     }
 
     /** Whether so many times what it holds in memory would be too much to stay there. */
@@ -71,7 +69,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         BacklogPages pages = group.backlog.pages;
         long size = (long) group.backlog.size() + (pages == null ? 0 : pages.paged.tail().size());
         return factor * size >= budget.residentMessages()
-                || budget.exceedsMemory(factor * group.quota.held(), group.isConsuming());
+                || SpillPolicy.exceedsMemory(
+                        budget, factor * group.quota.held(), group.isConsuming());
     }
 
     /** Whether a stored entry follows the pages. This must also hold for a recovered one. */
@@ -108,8 +107,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     }
 
     void updateLimit(long added) {
-        group.quota.diskLimit =
-                paged.byteLimit(group.pendingBytes() - added, group.roster().hasOnlineMember());
+        group.quota.diskLimit = paged.byteLimit(group.pendingBytes() - added);
     }
 
     /** The messages behind the window. */
@@ -150,11 +148,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     }
 
     @Override
-    public long minimumQuota(boolean online) {
-        GroupSettings.BacklogLimits limits = group.settings().backlog();
-        return limits.overflow() == GroupSettings.Overflow.REJECT_NEW
-                ? budget.minimumQuota(limits.maximumBytes())
-                : budget.minimumQuota(limits.maximumBytes(), group.quota.held(), online);
+    public long quota() {
+        return group.quota.diskQuota(budget);
     }
 
     /** Other members get past a slow one's messages only if those can be moved to disk. */

@@ -1,10 +1,15 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.paging.QueueLimit;
+import io.rotamq.core.paging.QueueLimit.Reason;
+import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.MemoryBudget;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group's {@linkplain MemoryBudget#quota quota} of the node's memory. Near it publishers are
@@ -53,27 +58,63 @@ final class GroupQuota {
     }
 
     int maximumMessages(BacklogLimits limits) {
-        return isLifted(limits, BacklogLimit.MESSAGES) ? MAXIMUM_PAGED : limits.maximumMessages();
+        boolean fixed = limits.fixed().contains(BacklogLimit.MESSAGES);
+        return (int)
+                SpillPolicy.limit(
+                        limits.maximumMessages(), fixed, diskLimit == 0 ? 0 : MAXIMUM_PAGED);
     }
 
     int maximumKeyMessages(BacklogLimits limits) {
-        return isLifted(limits, BacklogLimit.KEY_MESSAGES)
-                ? maximumMessages(limits)
-                : limits.maximumLaneMessages();
+        boolean fixed = limits.fixed().contains(BacklogLimit.KEY_MESSAGES);
+        return (int)
+                SpillPolicy.limit(
+                        limits.maximumLaneMessages(),
+                        fixed,
+                        diskLimit == 0 ? 0 : maximumMessages(limits));
     }
 
     long maximumBytes(BacklogLimits limits) {
-        long disk = diskLimit;
-        if (disk == 0) {
-            return limits.maximumBytes();
-        }
-        return limits.fixed().contains(BacklogLimit.BYTES)
-                ? Math.min(disk, limits.maximumBytes())
-                : disk;
+        boolean fixed = limits.fixed().contains(BacklogLimit.BYTES);
+        return SpillPolicy.limit(limits.maximumBytes(), fixed, diskLimit);
     }
 
-    private boolean isLifted(BacklogLimits limits, BacklogLimit limit) {
-        return diskLimit != 0 && !limits.fixed().contains(limit);
+    /** Why the backlog may not begin to page; null if it may. */
+    @Nullable Reason obstacle(PageBudget budget, boolean persistent) {
+        return SpillPolicy.obstacle(
+                budget, persistent, group.settings().backlog(), group.ordersByKey());
+    }
+
+    /** See {@link SpillPolicy#quota}. */
+    long diskQuota(PageBudget budget) {
+        BacklogLimits limits = group.settings().backlog();
+        boolean refusesNew = limits.overflow() == Overflow.REJECT_NEW;
+        long inMemory =
+                SpillPolicy.withoutPaging(
+                        budget, limits.maximumBytes(), held(), isOnline(), refusesNew);
+        return SpillPolicy.quota(budget, pagedBytes, isOnline(), inMemory);
+    }
+
+    /** How far the backlog may grow, also if it does not page yet. */
+    QueueLimit limit(PageBudget budget) {
+        BacklogLimits limits = group.settings().backlog();
+        long disk = diskLimit;
+        Reason reason =
+                SpillPolicy.reason(
+                        budget,
+                        obstacle(budget, group.isDurable()),
+                        SpillPolicy.Client.ACTIVE,
+                        disk != 0);
+        if (reason != Reason.DISK_QUOTA) {
+            return new QueueLimit(reason, limits.maximumMessages(), limits.maximumBytes(), false);
+        }
+        boolean fixedLength = limits.fixed().contains(BacklogLimit.MESSAGES);
+        boolean fixedBytes = limits.fixed().contains(BacklogLimit.BYTES);
+        return new QueueLimit(
+                fixedLength || fixedBytes ? Reason.CONFIGURED : reason,
+                SpillPolicy.limit(limits.maximumMessages(), fixedLength, QueueLimit.NONE),
+                SpillPolicy.limit(
+                        limits.maximumBytes(), fixedBytes, disk == 0 ? diskQuota(budget) : disk),
+                true);
     }
 
     /** Whether the backlog has reached that percentage of what it may hold. */

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.parser;
 
+import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -61,6 +62,12 @@ public final class Values {
 
     public boolean isSet(Setting<?> setting) {
         return values.containsKey(setting);
+    }
+
+    /** Whether its value is the default one, written or not. Writing that must change nothing. */
+    @Internal
+    public boolean isDefault(Setting<?> setting) {
+        return get(setting).equals(defaultOf(setting));
     }
 
     public Origin origin(Setting<?> setting) {

@@ -20,9 +20,10 @@ import java.util.List;
  * @param maxQueuedBytes per session
  * @param maxQueuedAge from a message's arrival; zero for no limit
  * @param memory for all sessions together, excluding their messages
- * @param fixedLength whether the operator has set the limit on queued messages, or the overflow
+ * @param fixedLength whether the operator has changed the limit on queued messages, or the overflow
  *     policy
  * @param fixedBytes the same for the limit on queued bytes
+ * @param offlineGrace how long the queue of an offline session goes on growing
  */
 public record SessionSettings(
         Duration maxExpiry,
@@ -33,7 +34,8 @@ public record SessionSettings(
         QueueOverflow queueOverflow,
         long memory,
         boolean fixedLength,
-        boolean fixedBytes) {
+        boolean fixedBytes,
+        Duration offlineGrace) {
 
     /** The Session Expiry Interval that means "does not expire". */
     public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
@@ -56,7 +58,8 @@ public record SessionSettings(
                 queueOverflow,
                 memory,
                 true,
-                true);
+                true,
+                Duration.ZERO);
     }
 
     /** Which message is dropped when a session's queue is full. */
@@ -86,18 +89,26 @@ public record SessionSettings(
                     "session.max-queued-messages",
                     NumericTypes.integer(0, 100_000_000),
                     "1000",
-                    "The maximum number of queued messages per session. Unless it or"
-                        + " `queue-overflow` is set, the queue of a connected client [grows beyond"
-                        + " it](../operations/durability.md#queues-on-disk), and only stops growing"
-                        + " when the client goes offline.");
+                    "The maximum number of queued messages per session. While it and"
+                        + " `queue-overflow` have their default values, a queue [grows beyond"
+                        + " it](../operations/durability.md#queues-on-disk) until its client has"
+                        + " been offline for `offline-grace`.");
     public static final Setting<Long> MAX_QUEUED_BYTES =
             Setting.of(
                     "session.max-queued-bytes",
                     NumericTypes.size(0, 1024 * GIB),
                     "16MiB",
-                    "The maximum size of the queued messages per session. Unless it or"
-                        + " `queue-overflow` is set, a queue may use its quota of disk or, while"
-                        + " its client is connected, of memory.");
+                    "The maximum size of the queued messages per session. While it and"
+                        + " `queue-overflow` have their default values, a queue may use its quota"
+                        + " of disk or, while its client is connected, of memory.");
+    static final Setting<Duration> OFFLINE_GRACE =
+            Setting.of(
+                    "session.offline-grace",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+                    "15m",
+                    "How long the queue of a persistent session goes on growing on disk after its"
+                        + " client has disconnected, including broker downtime. It then keeps the"
+                        + " length that it has reached. 0: no grace.");
     static final Setting<Duration> MAX_QUEUED_AGE =
             Setting.of(
                     "session.max-queued-age",
@@ -129,6 +140,7 @@ public record SessionSettings(
                             MAX_INFLIGHT,
                             MAX_QUEUED_MESSAGES,
                             MAX_QUEUED_BYTES,
+                            OFFLINE_GRACE,
                             MAX_QUEUED_AGE,
                             QUEUE_OVERFLOW,
                             MEMORY));
@@ -142,7 +154,8 @@ public record SessionSettings(
                 values.get(MAX_QUEUED_AGE),
                 values.get(QUEUE_OVERFLOW),
                 values.get(MEMORY),
-                values.isSet(MAX_QUEUED_MESSAGES) || values.isSet(QUEUE_OVERFLOW),
-                values.isSet(MAX_QUEUED_BYTES) || values.isSet(QUEUE_OVERFLOW));
+                !values.isDefault(MAX_QUEUED_MESSAGES) || !values.isDefault(QUEUE_OVERFLOW),
+                !values.isDefault(MAX_QUEUED_BYTES) || !values.isDefault(QUEUE_OVERFLOW),
+                values.get(OFFLINE_GRACE));
     }
 }

@@ -1,0 +1,172 @@
+package io.rotamq.core.paging;
+
+import io.rotamq.core.paging.QueueLimit.Reason;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
+import io.rotamq.core.port.GroupSettings.BacklogLimits;
+import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether and how far the queue of a session or group spills to disk. A limit that the
+ * operator has set always holds; a default one gives way to the room that the queue has. Stateless,
+ * so any thread may ask.
+ */
+@Internal
+public final class SpillPolicy {
+    /** What a session's client is doing. */
+    public enum Client {
+        /** Connected, taking over its connection, or migrating. */
+        ACTIVE,
+        /** Connected, but no longer absorbing a burst. */
+        STALLED,
+        IN_GRACE,
+        OFFLINE
+    }
+
+    private SpillPolicy() {}
+
+    /**
+     * Why a queue may not begin to page; null if it may.
+     *
+     * @param budget null without a store
+     * @param overdraft see {@link #hasRoom}
+     */
+    public static @Nullable Reason obstacle(
+            @Nullable PageBudget budget, boolean persistent, boolean overdraft) {
+        if (budget == null || budget.settings.maximumBytes() == 0) {
+            return Reason.PAGING_OFF;
+        }
+        if (!persistent) {
+            return Reason.NOT_PERSISTENT;
+        }
+        if (!budget.isUnderstood(PageBudget.PAGING_LEVEL)) {
+            return Reason.OLDER_NODE;
+        }
+        return hasRoom(budget, overdraft) ? null : Reason.DISK_FULL;
+    }
+
+    /** The same for a group. */
+    public static @Nullable Reason obstacle(
+            PageBudget budget, boolean persistent, BacklogLimits limits, boolean ordersByKey) {
+        return ordersByKey && limits.fixed().contains(BacklogLimit.KEY_MESSAGES)
+                ? Reason.KEY_LIMIT
+                : obstacle(budget, persistent, true);
+    }
+
+    /**
+     * @param overdraft whether the automatic budget may be exceeded by the memory limit, which is
+     *     what queues would store without paging
+     */
+    private static boolean hasRoom(PageBudget budget, boolean overdraft) {
+        return budget.used() - budget.limit()
+                < (overdraft && !budget.settings.fixedDisk() ? budget.memoryLimit() : 0);
+    }
+
+    /**
+     * Whether a queue that pages may write more. It may always reuse the space that it had, or a
+     * budget that shrinks would move it into memory.
+     */
+    static boolean canSpill(PageBudget budget, long bytes, long peakBytes, boolean overdraft) {
+        long reusable = overdraft ? Math.max(peakBytes, budget.pageBytes()) : peakBytes;
+        return hasRoom(budget, overdraft) || (bytes < reusable && budget.limit() > 0);
+    }
+
+    /**
+     * Whether a queue with so many bytes in memory should page. Queues begin long before memory is
+     * under pressure, because what they hold already is not moved.
+     */
+    public static boolean exceedsMemory(PageBudget budget, long bytes, boolean online) {
+        if (!budget.isMemoryShort()) {
+            return bytes > budget.residentBytes();
+        }
+        MemoryBudget memory = budget.memory;
+        return bytes > (online && !memory.isUnderPressure() ? memory.guaranteed(true) : 0);
+    }
+
+    /**
+     * The rule for a queue whose limits are the default ones.
+     *
+     * @param client {@link Client#ACTIVE} for a group, which also grows without members
+     * @param paging whether it pages already
+     */
+    public static Reason reason(
+            @Nullable PageBudget budget, @Nullable Reason obstacle, Client client, boolean paging) {
+        if (client == Client.OFFLINE) {
+            return Reason.OFFLINE;
+        }
+        if (client == Client.IN_GRACE) {
+            // The other nodes are unknown for a moment after a start, which must not cost messages.
+            if (budget == null || (obstacle != null && obstacle != Reason.OLDER_NODE)) {
+                return obstacle == null ? Reason.PAGING_OFF : obstacle;
+            }
+            return budget.offline() < budget.limit() / 2
+                    ? Reason.OFFLINE_GRACE
+                    : Reason.OFFLINE_SHARE_FULL;
+        }
+        if (paging || obstacle == null) {
+            return Reason.DISK_QUOTA;
+        }
+        return client == Client.STALLED ? Reason.STALLED : obstacle;
+    }
+
+    /** Whether a session's queue may pass its default limits: on disk, or else in memory. */
+    public static boolean grows(Reason reason, Client client) {
+        return client == Client.ACTIVE
+                || reason == Reason.DISK_QUOTA
+                || reason == Reason.OFFLINE_GRACE;
+    }
+
+    /**
+     * What an offline session's bytes count towards the half of the budget that ends everyone's
+     * grace. They are capped, so that it takes a fleet to do that, not one forgotten session.
+     */
+    public static long offlineShare(PageBudget budget, long bytes) {
+        return Math.min(bytes, budget.limit() / 8);
+    }
+
+    /**
+     * Whether a session in its grace keeps the quota of a connected one, so that it grows however
+     * much it had queued. It does unless other offline sessions hold much as well.
+     */
+    public static boolean keepsQuota(PageBudget budget, Client client, long ownShare) {
+        return client == Client.IN_GRACE && budget.offline() - ownShare < budget.limit() / 8;
+    }
+
+    /**
+     * The bytes at which a queue that pages is full: its share of the disk, but no less than {@code
+     * withoutPaging}, which a small disk or the copies of a fan-out would otherwise reduce. A
+     * budget that the operator has set has no such floor.
+     *
+     * @param online whether it may use the part that is reserved for connected consumers
+     */
+    public static long quota(PageBudget budget, long onDisk, boolean online, long withoutPaging) {
+        long share = MemoryBudget.quota(budget.limit(), onDisk, budget.used(), online);
+        long floor = budget.settings.fixedDisk() ? 0 : withoutPaging;
+        return Math.max(share, Math.max(budget.residentBytes(), floor));
+    }
+
+    /**
+     * The bytes that a queue could hold in memory.
+     *
+     * @param limit its own limit
+     * @param refusesNew whether it has publishes refused at its memory quota, and drops none there
+     */
+    public static long withoutPaging(
+            PageBudget budget, long limit, long resident, boolean online, boolean refusesNew) {
+        return refusesNew ? limit : Math.min(limit, budget.memory.quota(resident, online));
+    }
+
+    /**
+     * The limit that is in force.
+     *
+     * @param fixed whether the operator has set {@code own}
+     * @param room what the queue has room for; 0 if it may not grow
+     */
+    public static long limit(long own, boolean fixed, long room) {
+        if (room == 0) {
+            return own;
+        }
+        return fixed ? Math.min(own, room) : room;
+    }
+}
