@@ -7,6 +7,17 @@ declare namespace Api {
     total: number;
     "next-cursor": string | null;
   }
+  interface Document {
+    components: { schemas: Record<string, { properties: Record<string, Property> }> };
+  }
+
+  interface Property {
+    title: string;
+    description?: string;
+    enum?: string[];
+    "x-default"?: string | number | boolean;
+  }
+
   interface User {
     name: string;
     role: "viewer" | "admin";

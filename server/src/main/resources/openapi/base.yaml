@@ -154,35 +154,14 @@ components:
         response-topic: {type: string}
         correlation-data-base64: {type: string}
         user-properties: {type: array, items: {type: array, items: {type: string}}}
-    RetryOptions:
-      type: object
-      properties:
-        ack-timeout: {type: string}
-        max-attempts: {type: integer}
-        max-retry-delay: {type: string}
-        dead-letter-topic: {type: string}
-        on-reject: {type: string, enum: [discard, redeliver, dead_letter]}
-        retry-delay: {type: string, example: 100ms}
-        max-inflight: {type: integer, description: "Per member; 0 for `session.max-inflight`."}
-        paused: {type: boolean}
-    BacklogOptions:
-      type: object
-      properties:
-        max-messages: {type: integer}
-        max-bytes: {type: string}
-        max-lane-messages: {type: integer}
-        overflow: {type: string, enum: [slow, drop_oldest, reject_new]}
-        high-water: {type: integer}
-        slow-limit: {type: string}
+    # The properties of these four schemas come from the declarations in GroupOption.
+    RetryOptions: {type: object}
+    DurableOptions: {type: object}
+    BacklogOptions: {type: object}
     GroupOptions:
       allOf: [{$ref: "#/components/schemas/RetryOptions"}]
       type: object
       properties:
-        strategy: {type: string}
-        initial-pick: {type: string}
-        key: {type: string}
-        offline-members: {type: string, enum: [skip, keep]}
-        max-members: {type: integer}
         backlog: {$ref: "#/components/schemas/BacklogOptions"}
     Rule:
       allOf: [{$ref: "#/components/schemas/GroupOptions"}]
@@ -190,7 +169,6 @@ components:
       properties:
         share: {type: string}
         filter: {type: string}
-        enabled: {type: boolean}
     ListedRule:
       allOf: [{$ref: "#/components/schemas/Rule"}]
       type: object

@@ -248,14 +248,11 @@ components:
         text: {type: string}
         fix: {type: string}
     GroupSettings:
-      allOf: [{$ref: "#/components/schemas/GroupOptions"}]
+      allOf: [{$ref: "#/components/schemas/GroupOptions"}, {$ref: "#/components/schemas/DurableOptions"}]
       type: object
       description: A durable group has no backlog, initial-pick or offline-members, and its key is the stream's.
       properties:
         type: {type: string, description: "In a request, another name for strategy"}
-        enabled: {type: boolean, description: In a request}
-        unmatched-keys: {type: string, description: Durable groups only}
-        settle: {type: string, description: Durable groups only}
     GroupSeek:
       type: object
       required: [to]

@@ -376,18 +376,14 @@ components:
         payload: {type: string}
         payload-base64: {type: string}
     DurableSubscriptionOptions:
-      allOf: [{$ref: "#/components/schemas/RetryOptions"}]
+      allOf: [{$ref: "#/components/schemas/RetryOptions"}, {$ref: "#/components/schemas/DurableOptions"}]
       type: object
       properties:
         share: {type: string}
         filter: {type: string}
         type: {type: string, enum: [exclusive, shared, failover, key_shared]}
         start: {type: string}
-        retry-delay: {type: string}
-        on-reject: {type: string}
-        unmatched-keys: {type: string}
-        max-inflight: {type: integer}
-        settle: {type: string, enum: [puback, explicit]}
+        paused: {type: boolean}
     DurableSubscription:
       allOf: [{$ref: "#/components/schemas/DurableSubscriptionOptions"}]
       type: object

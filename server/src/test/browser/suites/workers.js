@@ -59,6 +59,13 @@ test("shows three workers sharing a feed, the redispatch after a kill, and a cha
   await open("group", GROUP);
   await button("Edit options").click();
   await checkLayout("group-options");
+  const { backlog, ...settings } = (await api("GET", `/group?${new URLSearchParams(GROUP)}`)).settings;
+  assert.deepEqual(
+    (await page.locator("dialog [name]").evaluateAll((all) => all.map((each) => each.name))).sort(),
+    [...Object.keys(settings), ...Object.keys(backlog).map((key) => `backlog.${key}`)]
+      .filter((key) => key !== "paused")
+      .sort(),
+  );
   await page.keyboard.press("Escape");
   await confirm("Edit options", { Type: "sticky", "Initial sticky pick": "hash_clientid" }, { submit: "Save" });
   await eventually(shares, ([idle, busy]) => idle === 0 && busy > 90);

@@ -6,7 +6,7 @@ import { groupId, groupName } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
 import { POSITION_HINT, field, input } from "./forms.js";
-import { DURABLE_TYPES, GROUP_OPTIONS } from "./group-options.js";
+import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
 import { changedOptions, flatten, optionFields } from "./options.js";
 import { RETENTION_OPTIONS, streamPath } from "./stream-actions.js";
 import { name } from "./widgets.js";
@@ -19,7 +19,7 @@ export function groupActions(group, page) {
 
 /** @param {Api.Group} group @param {Page} page */
 function editButton(group, page) {
-  const options = { ...GROUP_OPTIONS, strategy: { ...GROUP_OPTIONS.strategy, choices: group.strategies } };
+  const options = groupOptions(group.strategies);
   const before = flatten(group.settings);
   if (group.durable) delete before.key; // the stream's, and fixed
   return actionButton({
@@ -144,25 +144,11 @@ export function createGroupButton(stream) {
   const options = {
     share: { label: "Share name", hint: "Workers subscribe to $share/NAME/FILTER.", required: true },
     filter: { label: "Topic filter", hint: "Empty: the stream's, if it has only one." },
-    type: GROUP_OPTIONS.strategy,
-    start: { label: "Start", hint: "earliest, latest, an age or a time." },
-    ...GROUP_OPTIONS,
+    type: { ...groupOptions(DURABLE_TYPES).strategy, value: "shared" },
+    start: { label: "Start", hint: "earliest, latest, an age or a time.", value: "earliest" },
+    ...subscriptionOptions(),
   };
-  const defaults = {
-    share: "",
-    filter: "",
-    type: "shared",
-    start: "earliest",
-    settle: "puback",
-    "unmatched-keys": "skip",
-    "max-inflight": 0,
-    "ack-timeout": "0s",
-    "max-attempts": 0,
-    "on-reject": "discard",
-    "retry-delay": "100ms",
-    "max-retry-delay": "1m",
-    "dead-letter-topic": "",
-  };
+  const defaults = Object.fromEntries(Object.entries(options).map(([key, { value = "" }]) => [key, value]));
   return actionButton({
     label: "Create durable group",
     question: () => "A durable group reads a stream, and keeps its position while no worker runs.",

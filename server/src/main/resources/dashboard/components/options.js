@@ -5,7 +5,15 @@ import { NONE } from "../lib/format.js";
 import { checkbox, field, input, select } from "./forms.js";
 import { name, properties } from "./widgets.js";
 
-/** @typedef {{ label: string, hint?: string, zero?: string, choices?: string[], required?: boolean }} Option `zero` says what 0 means */
+/**
+ * @typedef {object} Option
+ * @property {string} label
+ * @property {string} [hint]
+ * @property {string} [zero] what 0 means
+ * @property {string[]} [choices]
+ * @property {boolean} [required]
+ * @property {string | number | boolean} [value] of something new
+ */
 /** @typedef {Record<string, Option>} Options by dotted key */
 /** @typedef {Record<string, string | number | boolean | string[]>} Values by dotted key */
 

@@ -6,6 +6,8 @@ const TOKEN = "rotamq.token";
 const READ_TIMEOUT_MILLIS = 15_000;
 
 let admin = false;
+/** @type {Api.Document["components"]["schemas"]} */
+let schemas = {};
 let unauthorized = () => {};
 
 export class ApiError extends Error {
@@ -55,7 +57,15 @@ export async function authenticate(token) {
   /** @type {Api.User} */
   const user = await request("GET", "/whoami");
   admin = user.role === "admin";
+  /** @type {Api.Document} */
+  const api = await request("GET", "/openapi.json");
+  schemas = api.components.schemas;
   return user;
+}
+
+/** @param {string} name of a schema in the API's document */
+export function schemaProperties(name) {
+  return schemas[name].properties;
 }
 
 export function logOut() {

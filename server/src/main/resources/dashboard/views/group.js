@@ -4,7 +4,7 @@ import { DeadLetters } from "../components/dead-letters.js";
 import { dropsTable } from "../components/drops.js";
 import { groupActions } from "../components/group-actions.js";
 import { blockedKeysCard, cursorsCard, jobsCard, membersTable } from "../components/group-jobs.js";
-import { GROUP_OPTIONS } from "../components/group-options.js";
+import { groupOptions } from "../components/group-options.js";
 import { flatten, optionList } from "../components/options.js";
 import { PagedList } from "../components/paged-list.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
@@ -113,7 +113,7 @@ function groupStats(group, rate) {
 function details(group) {
   const values = flatten(group.settings);
   for (const key of group["lifted-limits"]) values[key] = "lifted while on disk";
-  const options = card("Options in force", optionList(GROUP_OPTIONS, values));
+  const options = card("Options in force", optionList(groupOptions(group.strategies), values));
   return [
     group.stream && [
       jobsCard(group.jobs, group.stream),

@@ -4,6 +4,7 @@ import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.config.sharing.OptionHelp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -35,6 +36,13 @@ final class OpenApiDocument {
     synchronized JsonNode json() throws IOException {
         if (document == null) {
             ObjectNode merged = read("/openapi/base.yaml");
+            OptionHelp.schemas()
+                    .forEach(
+                            (name, properties) ->
+                                    merge(
+                                            merged.withObject(
+                                                    "/components/schemas/" + name + "/properties"),
+                                            ApiJson.MAPPER.valueToTree(properties)));
             for (ApiModule module : modules) {
                 String part = module.openApi();
                 if (part != null) {

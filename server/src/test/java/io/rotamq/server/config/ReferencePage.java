@@ -86,6 +86,16 @@ final class ReferencePage {
             for (Map.Entry<String, Setting<?>> each : list.entry().settings().entrySet()) {
                 page.append(entryRow(each.getKey(), each.getValue()));
             }
+            list.entry().settings().forEach((key, inner) -> appendInner(key, inner, page));
+        }
+    }
+
+    /** The entries of a list within an entry follow no broker-wide setting. */
+    private static void appendInner(String key, Setting<?> setting, StringBuilder page) {
+        if (setting.type() instanceof EntryListType list) {
+            page.append("\nEach entry of `").append(key).append("` has\n\n");
+            page.append("| key | default | allowed | meaning |\n|---|---|---|---|\n");
+            list.entry().settings().forEach((name, each) -> page.append(row(name, each)));
         }
     }
 

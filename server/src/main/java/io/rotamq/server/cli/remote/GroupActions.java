@@ -2,6 +2,7 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.cli.terminal.GroupTables;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,9 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.cli.terminal.GroupTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -30,7 +32,7 @@ final class GroupsCommand implements Callable<Integer> {
         return new CommandLine(new GroupsCommand())
                 .addSubcommand(new Listing(context))
                 .addSubcommand(new Show(context))
-                .addSubcommand(new SetGroupCommand(context))
+                .addSubcommand(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null))
                 .addSubcommand(new GroupActions.Pause(context))
                 .addSubcommand(new GroupActions.Resume(context))
                 .addSubcommand(new GroupActions.Seek(context))

@@ -2,6 +2,7 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.cli.terminal.StreamTables;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

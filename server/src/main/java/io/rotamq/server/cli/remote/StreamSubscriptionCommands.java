@@ -1,13 +1,18 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.cli.terminal.StreamTables;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** The subcommands of {@code rotamq streams} that concern one durable subscription. */
@@ -16,8 +21,9 @@ final class StreamSubscriptionCommands {
 
     static List<Object> all(CommandContext context) {
         return List.of(
-                new Create(context),
-                new Update(context),
+                OptionFlags.add(
+                        new Create(context), GroupOption.OF_SUBSCRIPTIONS, GroupOptions.DEFAULTS),
+                OptionFlags.add(new Update(context), GroupOption.OF_SUBSCRIPTIONS, null),
                 new Delete(context),
                 new Seek(context),
                 new Pause(context),
@@ -56,82 +62,14 @@ final class StreamSubscriptionCommands {
 
     /** With the options that can be changed later. */
     abstract static class Declaring extends OfSubscription {
-        @Option(
-                names = "--type",
-                paramLabel = "TYPE",
-                description = "shared (default), key_shared, failover or exclusive.")
-        private @Nullable String type;
-
-        @Option(
-                names = "--ack-timeout",
-                paramLabel = "TIME",
-                description = "Redeliver what is not answered in time; 0 (default) for never.")
-        private @Nullable String ackTimeout;
-
-        @Option(
-                names = "--max-attempts",
-                paramLabel = "N",
-                description = "Give a message up after so many failures; 0 (default) for never.")
-        private @Nullable String maxAttempts;
-
-        @Option(
-                names = "--retry-delay",
-                paramLabel = "TIME",
-                description = "The first back-off (default: 100ms).")
-        private @Nullable String retryDelay;
-
-        @Option(
-                names = "--max-retry-delay",
-                paramLabel = "TIME",
-                description = "The longest back-off (default: 1m).")
-        private @Nullable String maxRetryDelay;
-
-        @Option(
-                names = "--on-reject",
-                paramLabel = "ACTION",
-                description = "discard (default), redeliver or dead_letter.")
-        private @Nullable String onReject;
-
-        @Option(
-                names = "--dead-letter-topic",
-                paramLabel = "TOPIC",
-                description = "Where messages go that are given up.")
-        private @Nullable String deadLetterTopic;
-
-        @Option(
-                names = "--unmatched-keys",
-                paramLabel = "ACTION",
-                description = "skip (default) or hold keys that no consumer's filter matches.")
-        private @Nullable String unmatchedKeys;
-
-        @Option(
-                names = "--max-inflight",
-                paramLabel = "N",
-                description = "Unfinished jobs per consumer. 0 (default): session.max-inflight.")
-        private @Nullable String maxInflight;
-
-        @Option(
-                names = "--settle",
-                paramLabel = "MODE",
-                description =
-                        "puback (default), or explicit: every consumer settles by publishing.")
-        private @Nullable String settle;
+        @Spec private CommandSpec spec = CommandSpec.create();
 
         Declaring(CommandContext context) {
             super(context);
         }
 
         Map<String, Object> options() {
-            put("type", type);
-            put("ack-timeout", ackTimeout);
-            put("max-attempts", maxAttempts);
-            put("retry-delay", retryDelay);
-            put("max-retry-delay", maxRetryDelay);
-            put("on-reject", onReject);
-            put("dead-letter-topic", deadLetterTopic);
-            put("unmatched-keys", unmatchedKeys);
-            put("max-inflight", maxInflight);
-            put("settle", settle);
+            request.putAll(OptionFlags.given(spec));
             return request;
         }
     }

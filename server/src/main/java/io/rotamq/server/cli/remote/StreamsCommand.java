@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.cli.terminal.StreamTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;

@@ -1,16 +1,18 @@
-package io.rotamq.server.cli.remote;
+package io.rotamq.server.cli.terminal;
 
-import io.rotamq.server.cli.terminal.Table;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the admin API's answers about streams for people. */
-final class StreamTables {
+@Internal
+public final class StreamTables {
     private StreamTables() {}
 
-    static void list(JsonNode streams, PrintWriter out) {
+    public static void list(JsonNode streams, PrintWriter out) {
         if (streams.isEmpty()) {
             out.println("There are no streams.");
             return;
@@ -43,7 +45,7 @@ final class StreamTables {
         streams.forEach(each -> incomplete(each, out));
     }
 
-    static void stream(JsonNode stream, PrintWriter out) {
+    public static void stream(JsonNode stream, PrintWriter out) {
         out.println(
                 Table.escapeControls(
                         "Stream "
@@ -89,7 +91,7 @@ final class StreamTables {
         }
     }
 
-    static String summary(JsonNode subscription) {
+    public static String summary(JsonNode subscription) {
         return "$share/%s/%s: %s%s, lag %s"
                 .formatted(
                         text(subscription, "share"),
@@ -99,7 +101,7 @@ final class StreamTables {
                         text(subscription, "lag"));
     }
 
-    static String message(JsonNode message) {
+    public static String message(JsonNode message) {
         String payload =
                 message.has("payload")
                         ? message.path("payload").asString()
@@ -119,20 +121,9 @@ final class StreamTables {
                                         "blocked-keys",
                                         "consumers",
                                         "dead-letters")));
-        out.println(
-                Table.escapeControls(
-                        "Options: "
-                                + pairs(
-                                        subscription,
-                                        "ack-timeout",
-                                        "max-attempts",
-                                        "retry-delay",
-                                        "max-retry-delay",
-                                        "on-reject",
-                                        "dead-letter-topic",
-                                        "unmatched-keys",
-                                        "max-inflight",
-                                        "settle")));
+        String[] options =
+                GroupOption.OF_SUBSCRIPTIONS.stream().map(GroupOption::key).toArray(String[]::new);
+        out.println(Table.escapeControls("Options: " + pairs(subscription, options)));
         if (!subscription.path("dead-letters-complete").asBoolean(true)) {
             out.println("There may be more dead letters: a partition has not been counted.");
         }

@@ -1,7 +1,6 @@
-package io.rotamq.server.cli.remote;
+package io.rotamq.server.cli.terminal;
 
-import io.rotamq.server.cli.terminal.JsonTables;
-import io.rotamq.server.cli.terminal.Table;
+import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,12 +11,13 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the API's share groups as tables. */
-final class GroupTables {
+@Internal
+public final class GroupTables {
     private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
 
     private GroupTables() {}
 
-    static void list(JsonNode answer, PrintWriter out) {
+    public static void list(JsonNode answer, PrintWriter out) {
         List<JsonNode> groups = new ArrayList<>(answer.path("groups").values());
         groups.sort(
                 Comparator.comparing((JsonNode group) -> text(group, "share"))
@@ -62,7 +62,7 @@ final class GroupTables {
     }
 
     /** One line on a group after a change. */
-    static String state(JsonNode group) {
+    public static String state(JsonNode group) {
         return "%s: %s, %s, %s %s"
                 .formatted(
                         name(group),
@@ -73,11 +73,11 @@ final class GroupTables {
     }
 
     /** The options of a group after a change. */
-    static void options(JsonNode group, PrintWriter out) {
+    public static void options(JsonNode group, PrintWriter out) {
         settings(group).print(out);
     }
 
-    static void group(JsonNode group, PrintWriter out) {
+    public static void group(JsonNode group, PrintWriter out) {
         Table facts = settings(group);
         if (group.has("owner-shard")) {
             facts.add("owner shard", text(group, "owner-shard"));
@@ -234,7 +234,7 @@ final class GroupTables {
         table.print(out);
     }
 
-    static void rules(JsonNode answer, PrintWriter out) {
+    public static void rules(JsonNode answer, PrintWriter out) {
         Table table = new Table("SHARE", "FILTER", "FROM", "OPTIONS");
         for (JsonNode rule : answer.path("rules").values()) {
             table.add(
@@ -249,7 +249,7 @@ final class GroupTables {
     }
 
     /** Prints the action and the number of groups that it affected. */
-    static void changed(String done, JsonNode answer, PrintWriter out) {
+    public static void changed(String done, JsonNode answer, PrintWriter out) {
         String share = text(answer, "share");
         String filter = text(answer, "filter");
         String which =
@@ -309,7 +309,7 @@ final class GroupTables {
      *
      * @param except those that are shown elsewhere
      */
-    static String assignments(JsonNode object, String... except) {
+    public static String assignments(JsonNode object, String... except) {
         List<String> parts = new ArrayList<>();
         for (Map.Entry<String, JsonNode> each : object.properties()) {
             String key = each.getKey();

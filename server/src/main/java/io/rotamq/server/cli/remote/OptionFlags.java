@@ -1,0 +1,91 @@
+package io.rotamq.server.cli.remote;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.OptionType;
+import io.rotamq.server.config.sharing.OptionHelp;
+import io.rotamq.server.config.sharing.OptionSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Gives a command a flag for each of some group options. Only the broker validates the values,
+ * because its version may differ from this program's.
+ */
+final class OptionFlags {
+    private static final String TYPE = "type";
+
+    private OptionFlags() {}
+
+    /**
+     * Also adds {@code --type}.
+     *
+     * @param defaults what the help names; null if the command keeps what it is not given
+     */
+    static CommandSpec add(
+            Object command, List<GroupOption<?>> options, @Nullable GroupOptions defaults) {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(command);
+        String types = "Of a durable group: shared, key_shared, failover or exclusive.";
+        spec.addOption(flag(TYPE, TYPE, "TYPE", types));
+        for (GroupOption<?> option : options) {
+            spec.addOption(
+                    flag(
+                            OptionHelp.leaf(option),
+                            option.key(),
+                            label(option.type()),
+                            help(option, defaults)));
+        }
+        return spec;
+    }
+
+    /** The flags that were given, by the keys of a request. */
+    static Map<String, String> given(CommandSpec spec) {
+        Map<String, String> texts = new TreeMap<>();
+        for (OptionSpec flag : spec.options()) {
+            if (flag.userObject() instanceof String key && flag.getValue() instanceof String text) {
+                texts.put(key, text);
+            }
+        }
+        return texts;
+    }
+
+    private static OptionSpec flag(String name, String key, String label, String help) {
+        return OptionSpec.builder("--" + name)
+                .userObject(key)
+                .type(String.class)
+                .paramLabel(label)
+                .description(help)
+                .build();
+    }
+
+    private static String help(GroupOption<?> option, @Nullable GroupOptions defaults) {
+        String choices = String.join(", ", OptionHelp.choices(option));
+        boolean hasDefault = defaults != null && GroupOption.OF_SUBSCRIPTIONS.contains(option);
+        Object standard =
+                defaults != null && hasDefault ? OptionSettings.json(defaults, option) : "";
+        return OptionHelp.summary(option)
+                + (choices.isEmpty() ? "" : " One of " + choices + ".")
+                + (standard.equals("") ? "" : " Default: " + standard + ".")
+                + switch (option.scope()) {
+                    case PLAIN -> " Plain groups only.";
+                    case DURABLE -> " Durable groups only.";
+                    default -> "";
+                };
+    }
+
+    private static String label(OptionType<?> type) {
+        return switch (type) {
+            case OptionType.Flag _ -> "BOOL";
+            case OptionType.Count _ -> "N";
+            case OptionType.Bytes _ -> "SIZE";
+            case OptionType.Millis _ -> "TIME";
+            case OptionType.OneOf<?> _ -> "NAME";
+            case OptionType.Topic _ -> "TOPIC";
+            case OptionType.Key _ -> "KEY";
+        };
+    }
+}
