@@ -25,4 +25,9 @@ public record Publish(
         implements Packet {
     /** No properties to forward. */
     public static final byte[] NO_PROPERTIES = {};
+
+    /** The same message with other encoded properties. */
+    public Publish withProperties(byte[] other) {
+        return new Publish(topic, payload, qos, retain, dup, packetId, messageExpiry, other);
+    }
 }

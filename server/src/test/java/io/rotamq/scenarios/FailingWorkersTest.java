@@ -67,7 +67,8 @@ class FailingWorkersTest {
         publisher.publish(PublishPacket.of(topic, "poison").qos(1, 1).user("order", "17"));
         List<String> jobs = publish(30);
 
-        crashOnPoison(2);
+        crashOnPoison(1);
+        crashOnPoisonAlone();
 
         Received letter = inspector.receive();
         assertThat(letter.text()).isEqualTo("poison");
@@ -104,6 +105,13 @@ class FailingWorkersTest {
             worker.finishSending();
             worker.closeWithBroker();
         }
+    }
+
+    private void crashOnPoisonAlone() {
+        RawClient worker = worker("w");
+        assertThat(worker.delivery().text()).isEqualTo("poison");
+        worker.finishSending();
+        worker.closeWithBroker();
     }
 
     private RawClient worker(String name) {

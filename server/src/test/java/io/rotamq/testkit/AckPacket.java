@@ -57,6 +57,12 @@ public final class AckPacket implements Outgoing {
         return properties();
     }
 
+    public AckPacket user(String name, String value) {
+        props.user(name, value);
+        code = Math.max(code, 0);
+        return properties();
+    }
+
     @Override
     public byte[] encode(int level) {
         Bytes body = new Bytes();

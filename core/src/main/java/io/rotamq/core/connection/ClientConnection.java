@@ -95,7 +95,7 @@ public final class ClientConnection implements AttachedClient {
             receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         } else {
             timer.received();
-            AckHandler.puback(state.session(), packetId, ReasonCode.SUCCESS);
+            AckHandler.puback(state.session(), packetId, ReasonCode.SUCCESS, Details.NONE);
         }
     }
 
@@ -310,6 +310,9 @@ public final class ClientConnection implements AttachedClient {
     public void disconnect(ReasonCode reasonCode, String reason) {
         if (state != null && !closed && reasonCode != ReasonCode.SERVER_SHUTTING_DOWN) {
             loop.meter().refuse(Operation.CONNECTION, reasonCode, state.identity, reason);
+        }
+        if (state != null && reasonCode == ReasonCode.MAXIMUM_CONNECT_TIME) {
+            AckHandler.returnWithoutCost(state.session());
         }
         closeReason = DisconnectReason.of(reasonCode, reason);
         sendDisconnect(reasonCode, reason);

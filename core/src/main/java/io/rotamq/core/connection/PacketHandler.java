@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.share.Backpressure;
@@ -53,8 +54,10 @@ final class PacketHandler {
             case Publish publish -> {
                 return !publishes().receive(publish);
             }
-            case Puback(var id, var code, var _) -> AckHandler.puback(peer.session(), id, code);
-            case Pubrec(var id, var code, var _) -> AckHandler.pubrec(peer.session(), id, code);
+            case Puback(var id, var code, var details) ->
+                    AckHandler.puback(peer.session(), id, code, details);
+            case Pubrec(var id, var code, var details) ->
+                    AckHandler.pubrec(peer.session(), id, code, details);
             case Pubrel pubrel -> publishes().release(pubrel);
             case Pubcomp pubcomp -> AckHandler.pubcomp(peer.session(), pubcomp.packetId());
             case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, client);
@@ -90,6 +93,9 @@ final class PacketHandler {
         }
         if (disconnect.reasonCode() == ReasonCode.SUCCESS) {
             peer.will = null;
+        }
+        if (JobResult.givesBack(disconnect.details())) {
+            AckHandler.returnWithoutCost(peer.session());
         }
         client.disconnected(disconnect.reasonCode());
     }

@@ -11,6 +11,7 @@ import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
@@ -111,6 +112,9 @@ public final class SubscribeHandler {
         List<Subscription> replays = new ArrayList<>(0);
         String problem = null;
         KeyFilter keys = keyFilter(subscribe);
+        int id = subscribe.subscriptionId();
+        boolean describes = GroupDescription.isRequested(subscribe);
+        List<UserProperty> description = List.of();
 
         SubscriptionRollback rollback =
                 new SubscriptionRollback(cluster, subscribe, peer.session());
@@ -120,29 +124,26 @@ public final class SubscribeHandler {
                     switch (grantable) {
                         case Refused(var code, var reason) -> new Answer(code, reason);
                         case Granted(var filter) when filter.isShared() ->
-                                join(
-                                        filter,
-                                        request,
-                                        subscribe.subscriptionId(),
-                                        peer,
-                                        keys,
-                                        durable);
+                                join(filter, request, id, peer, keys, durable);
                         case Granted(var filter) ->
-                                grant(
-                                        filter,
-                                        plainOptions(request, client),
-                                        subscribe.subscriptionId(),
-                                        peer,
-                                        replays);
+                                grant(filter, plainOptions(request, client), id, peer, replays);
                     };
             codes.add(answer.code());
-            if (answer.code().isError()) {
+            if (describes
+                    && description.isEmpty()
+                    && grantable instanceof Granted(var filter)
+                    && filter.isShared()) {
+                description = GroupDescription.of(filter, routes, streams.catalog());
+                AckHandler.numberAttempts(peer.session());
+            }
+            // A worker that asks what the group is expects to hear that it is plain.
+            if (answer.code().isError()
+                    && !(describes && StreamSubscribe.isNotDurable(answer.problem()))) {
                 reportRefusal(answer, request, peer);
             }
             problem = problem == null ? answer.problem() : problem;
         }
-        Details details = problem == null ? Details.NONE : Details.reason(problem);
-        Suback suback = new Suback(subscribe.packetId(), codes, details);
+        Suback suback = new Suback(subscribe.packetId(), codes, new Details(problem, description));
         if (peer.session().isDurable()) {
             // The retained replay is committed before the SUBACK.
             replay(replays, peer.session());

@@ -47,6 +47,10 @@ public final class ConnectionJobs {
     private final List<JobTracker> trackers = new ArrayList<>(1);
     private final Map<TopicName, Job> explicit = new HashMap<>();
     private long sequence;
+    private boolean givenBack;
+
+    /** Null until the connection gets a suspect. */
+    private @Nullable HeldJobs held;
 
     /** Why a settlement changed nothing. */
     public record Refusal(ReasonCode code, String reason) {}
@@ -98,8 +102,30 @@ public final class ConnectionJobs {
         trackers.forEach(JobTracker::evicting);
     }
 
+    /** The connection is about to end through no fault of its jobs. */
+    public void spareAll() {
+        givenBack = true;
+    }
+
     public void connectionEnded() {
-        trackers.forEach(JobTracker::connectionEnded);
+        int running = trackers.stream().mapToInt(JobTracker::running).sum();
+        Job suspect = held == null ? null : held.runningSuspect();
+        trackers.forEach(each -> each.connectionEnded(running, suspect, givenBack));
+        if (held != null) {
+            held.returnAll();
+        }
+    }
+
+    /** Whether a suspect runs or a job is held, so that new jobs must go through {@link #held}. */
+    boolean holdsBack() {
+        return held != null && !held.isIdle();
+    }
+
+    HeldJobs held() {
+        if (held == null) {
+            held = new HeldJobs(trackers);
+        }
+        return held;
     }
 
     /** Gives a job its settle topic, and returns its message with the properties that say so. */
@@ -124,15 +150,7 @@ public final class ConnectionJobs {
             UserProperties.put(out, ACK_TIMEOUT, timeout);
         }
         UserProperties.put(out, SETTLE, topic);
-        return new Publish(
-                publish.topic(),
-                publish.payload(),
-                publish.qos(),
-                publish.retain(),
-                false,
-                0,
-                publish.messageExpiry(),
-                out.array());
+        return publish.withProperties(out.array());
     }
 
     void unregister(Job job) {

@@ -3,6 +3,7 @@ package io.rotamq.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
@@ -58,7 +59,19 @@ final class Job implements DeliveryListener {
 
     @Override
     public void settled(Outcome outcome) {
-        tracker.acknowledged(this, outcome);
+        JobResult.Kind kind =
+                switch (outcome) {
+                    case ACKNOWLEDGED -> JobResult.Kind.ACKNOWLEDGED;
+                    case REJECTED -> JobResult.Kind.REJECTED;
+                    case UNSENT -> JobResult.Kind.UNSENT;
+                    case TOO_LARGE -> JobResult.Kind.TOO_LARGE;
+                };
+        tracker.acknowledged(this, kind.result());
+    }
+
+    @Override
+    public void rejected(Details details) {
+        tracker.acknowledged(this, JobResult.ofRejection(details));
     }
 
     /** How often its message has been delivered, this time included. */

@@ -17,6 +17,9 @@ public interface JobHost {
     /** Passes a result on to the stream's shard. */
     void report(JobListener listener, JobResult result);
 
+    /** Returns a delivery that is not sent after all, and its credit. */
+    void returnUnsent(JobListener listener);
+
     /** Whether the member has unsubscribed. */
     boolean hasLeft();
 

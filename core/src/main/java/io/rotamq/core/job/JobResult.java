@@ -1,5 +1,7 @@
 package io.rotamq.core.job;
 
+import io.rotamq.mqtt.Details;
+
 /**
  * How a delivery ended, or that it is overdue.
  *
@@ -10,6 +12,50 @@ public record JobResult(Kind kind, long delay, String detail) {
 
     /** The delay that the group's options give. */
     public static final long BACK_OFF = -1;
+
+    private static final String GIVEN_BACK = "given back";
+    private static final String AMONG_OTHERS = "other jobs were running";
+
+    /** The worker has given the job back without trying it. */
+    static JobResult givenBack() {
+        return new JobResult(Kind.UNSENT, BACK_OFF, GIVEN_BACK);
+    }
+
+    /** The connection ended with several jobs running, of which this may be the likeliest cause. */
+    static JobResult amongOthers(boolean likeliest) {
+        return new JobResult(likeliest ? Kind.LOST : Kind.RETURNED, BACK_OFF, AMONG_OTHERS);
+    }
+
+    /** Whether it is one of the several jobs that were running when the connection ended. */
+    public boolean isAmongOthers() {
+        return (kind == Kind.LOST || kind == Kind.RETURNED) && detail.equals(AMONG_OTHERS);
+    }
+
+    /**
+     * What a negative PUBACK asks for. One that says something unknown is retried, since its sender
+     * did not mean to have it discarded.
+     */
+    public static JobResult ofRejection(Details details) {
+        Settlement settlement = Settlement.of(details);
+        if (settlement == null) {
+            return Kind.REJECTED.result();
+        }
+        return settlement instanceof Settlement.End(_, JobResult result)
+                        && result.kind != Kind.ACKNOWLEDGED
+                ? result
+                : Kind.RETRY.result();
+    }
+
+    /** Whether the worker has given the job back, with or without a delay. */
+    public boolean isGivenBack() {
+        return kind == Kind.UNSENT && detail.equals(GIVEN_BACK);
+    }
+
+    /** Whether a DISCONNECT gives the unfinished jobs back. */
+    public static boolean givesBack(Details details) {
+        return Settlement.of(details) instanceof Settlement.End(_, JobResult result)
+                && result.isGivenBack();
+    }
 
     /** Nodes exchange the ordinals, so a new constant goes last. */
     public enum Kind {

@@ -12,11 +12,17 @@ import io.rotamq.core.stream.model.SubscriptionType;
  * @param maxInflight 0 for the size of the session's window
  * @param explicit whether every member must settle explicitly
  * @param ordered whether a member's keys or partitions move only when it is gone
+ * @param sequential whether a member must get the jobs of a partition in their order
  */
 public record JobRules(
-        long streamId, long ackTimeout, int maxInflight, boolean explicit, boolean ordered) {
+        long streamId,
+        long ackTimeout,
+        int maxInflight,
+        boolean explicit,
+        boolean ordered,
+        boolean sequential) {
 
-    public static final JobRules NONE = new JobRules(0, 0, 0, false, false);
+    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false);
 
     public static JobRules of(long streamId, SubscriptionDefinition subscription) {
         return new JobRules(
@@ -24,6 +30,8 @@ public record JobRules(
                 subscription.get(GroupOption.ACK_TIMEOUT),
                 subscription.get(GroupOption.MAX_INFLIGHT),
                 subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT,
-                subscription.type() != SubscriptionType.SHARED);
+                subscription.type() != SubscriptionType.SHARED,
+                subscription.type() == SubscriptionType.FAILOVER
+                        || subscription.type() == SubscriptionType.EXCLUSIVE);
     }
 }

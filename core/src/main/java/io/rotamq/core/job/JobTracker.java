@@ -3,9 +3,10 @@ package io.rotamq.core.job;
 import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.LikeliestCause;
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class JobTracker {
     private @Nullable Job last;
 
     /** The job that timed out while the member was silent, until the member answers anything. */
-    private @Nullable Job suspect;
+    private @Nullable Job unanswered;
 
     private long sequence;
     private long highestAnswered;
@@ -68,12 +69,36 @@ public final class JobTracker {
         return jobTimeNanos.getOpaque() / 1_000;
     }
 
-    /** Sends a job on the connection that its credit was claimed for. */
+    /** Sends a job on the connection that its credit was claimed for, unless it must be held. */
     public void start(ConnectionJobs on, Publish publish, JobListener listener, boolean explicit) {
         if (connection == null) {
             connection = on;
             on.add(this);
         }
+        Suspicion suspicion = SuspectMark.of(publish);
+        if (suspicion == Suspicion.NONE && !on.holdsBack()) {
+            send(publish, listener, explicit);
+        } else {
+            on.held()
+                    .offer(
+                            new HeldJobs.Pending(
+                                    this,
+                                    SuspectMark.remove(publish, suspicion),
+                                    listener,
+                                    explicit),
+                            suspicion,
+                            !host.rules().sequential());
+        }
+    }
+
+    /** Returns a delivery that was held back, with its credit. */
+    void returnUnsent(JobListener listener) {
+        release();
+        host.returnUnsent(listener);
+    }
+
+    Job send(Publish publish, JobListener listener, boolean explicit) {
+        ConnectionJobs on = Objects.requireNonNull(connection);
         Job job = new Job(this, listener, publish, ++sequence, now());
         job.previous = last;
         if (last == null) {
@@ -84,6 +109,7 @@ public final class JobTracker {
         last = job;
         schedulePoll();
         host.send(explicit ? on.register(job, publish, host.rules()) : publish, job);
+        return job;
     }
 
     /** The message of an overdue job has gone elsewhere, so its settlement no longer counts. */
@@ -97,27 +123,28 @@ public final class JobTracker {
     }
 
     /** The session has finished with the delivery. */
-    void acknowledged(Job job, DeliveryListener.Outcome outcome) {
+    void acknowledged(Job job, JobResult result) {
         job.awaitsPuback = false;
         if (job.state == Job.State.ENDED) {
             unlink(job);
             return;
         }
-        switch (outcome) {
-            case ACKNOWLEDGED -> {
-                if (job.settleTopic == null) {
-                    answer(job, Kind.ACKNOWLEDGED.result());
-                }
-            }
-            case REJECTED -> answer(job, Kind.REJECTED.result());
-            case UNSENT -> end(job, Kind.UNSENT.result());
-            case TOO_LARGE -> end(job, Kind.TOO_LARGE.result());
+        if (result.kind() != Kind.ACKNOWLEDGED || job.settleTopic == null) {
+            conclude(job, result);
         }
     }
 
     void settle(Job job, Settlement.End settlement) {
         trace(job, settlement.verb(), settlement.result().detail());
-        answer(job, settlement.result());
+        conclude(job, settlement.result());
+    }
+
+    private void conclude(Job job, JobResult result) {
+        if (result.kind().isAnswer()) {
+            answer(job, result);
+        } else {
+            end(job, result);
+        }
     }
 
     /** False if its deadline has passed. */
@@ -136,9 +163,18 @@ public final class JobTracker {
         evicting = true;
     }
 
-    void connectionEnded() {
-        Job blamed = evicting || suspect != null || host.hasLeft() ? null : likeliestCause();
-        Kind others = evicting ? Kind.EVICTED : Kind.RETURNED;
+    /**
+     * @param running the connection's running jobs, in all its groups
+     * @param suspect the one among them that was under suspicion already
+     * @param givenBack whether the end is known to be no job's fault
+     */
+    void connectionEnded(int running, @Nullable Job suspect, boolean givenBack) {
+        boolean charges = !givenBack && !evicting && unanswered == null && !host.hasLeft();
+        Job blamed = suspect == null ? likeliestCause() : suspect;
+        JobResult uncharged =
+                givenBack
+                        ? JobResult.givenBack()
+                        : (evicting ? Kind.EVICTED : Kind.RETURNED).result();
         for (Job job = first; job != null; job = first) {
             // The session traces the return of those that it still has.
             SessionTrace trace = job.awaitsPuback ? null : host.trace(job.topic, job.properties);
@@ -146,8 +182,20 @@ public final class JobTracker {
                 trace.returned(0, "disconnected");
             }
             job.awaitsPuback = false;
-            end(job, (job == blamed ? Kind.LOST : others).result());
+            if (!charges || job.state != Job.State.RUNNING) {
+                end(job, uncharged);
+            } else {
+                end(job, running == 1 ? Kind.LOST.result() : JobResult.amongOthers(job == blamed));
+            }
         }
+    }
+
+    int running() {
+        int running = 0;
+        for (Job job = first; job != null; job = job.next) {
+            running += job.state == Job.State.RUNNING ? 1 : 0;
+        }
+        return running;
     }
 
     boolean isFinished() {
@@ -182,7 +230,7 @@ public final class JobTracker {
     private void heardOf(Job job) {
         heardAt = now();
         highestAnswered = Math.max(highestAnswered, job.sequence);
-        suspect = null;
+        unanswered = null;
     }
 
     private void end(Job job, JobResult result) {
@@ -200,7 +248,15 @@ public final class JobTracker {
         if (before == Job.State.RUNNING || job.settleTopic == null) {
             release();
         }
+        report(job, result);
+    }
+
+    /** Held jobs start in a later task, since the session may be in the middle of a call. */
+    private void report(Job job, JobResult result) {
         host.report(job.listener, result);
+        if (connection != null && connection.holdsBack()) {
+            loop.execute(connection.held()::advance);
+        }
     }
 
     private void release() {
@@ -301,7 +357,7 @@ public final class JobTracker {
 
     /** False if the member must be disconnected. */
     private boolean timeOut(Job job, boolean responsive, JobRules rules) {
-        if (!responsive && suspect != null && !suspect.hasMessageOf(job)) {
+        if (!responsive && unanswered != null && !unanswered.hasMessageOf(job)) {
             return false;
         }
         timedOutAt = now();
@@ -312,7 +368,7 @@ public final class JobTracker {
         if (responsive) {
             return true;
         }
-        suspect = job;
+        unanswered = job;
         if (!rules.ordered() && !concurrent && host.hasOtherMembers()) {
             for (Job behind = job.next; behind != null; behind = behind.next) {
                 if (behind.state == Job.State.RUNNING
@@ -330,7 +386,7 @@ public final class JobTracker {
         if (job.settleTopic != null) {
             release();
         }
-        host.report(job.listener, kind.result());
+        report(job, kind.result());
     }
 
     private void trace(Job job, String verb, String detail) {

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.formats.Numbers;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.UserProperty;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** What a worker publishes to the settle topic of a job. */
+/** What a worker publishes to the settle topic of a job, or says in a negative PUBACK. */
 sealed interface Settlement {
 
     long MAX_MILLIS = 24 * 3_600_000L;
@@ -29,6 +32,16 @@ sealed interface Settlement {
 
     record Malformed(String reason) implements Settlement {}
 
+    /** From the user property of a PUBACK or DISCONNECT; null if it has none. */
+    static @Nullable Settlement of(Details details) {
+        for (UserProperty property : details.userProperties()) {
+            if (property.name().equals(ConnectionJobs.PROPERTY)) {
+                return parse(property.value().getBytes(UTF_8));
+            }
+        }
+        return null;
+    }
+
     static Settlement parse(byte[] payload) {
         String text = new String(payload, 0, Math.min(payload.length, MAX_BYTES), UTF_8).strip();
         if (text.isEmpty() || text.equals("done")) {
@@ -39,21 +52,24 @@ sealed interface Settlement {
         return switch (words[0].toLowerCase(Locale.ROOT)) {
             case "done" -> argument.isEmpty() ? DONE : new Malformed("done takes no argument");
             case "dead" -> new End("dead", new JobResult(Kind.DEAD, JobResult.BACK_OFF, argument));
-            case "retry" -> retry(argument);
+            case "retry" -> again("retry", Kind.RETRY.result(), argument);
+            case "return" -> again("return", JobResult.givenBack(), argument);
             case "extend" -> extend(argument);
             default ->
                     new Malformed(
-                            "the payload must be done, retry [DELAY], dead [REASON] or extend"
-                                    + " [TIME], without quotes");
+                            "the payload must be done, retry [DELAY], return [DELAY], dead [REASON]"
+                                    + " or extend [TIME], without quotes");
         };
     }
 
-    private static Settlement retry(String argument) {
+    private static Settlement again(String verb, JobResult result, String argument) {
         long delay = argument.isEmpty() ? JobResult.BACK_OFF : millis(argument);
         return delay < 0 && !argument.isEmpty()
                 ? new Malformed(
-                        "the delay of retry needs a unit (500ms, 30s, 5m, 1h) and is at most 24h")
-                : new End("retry", new JobResult(Kind.RETRY, delay, ""));
+                        "the delay of "
+                                + verb
+                                + " needs a unit (500ms, 30s, 5m, 1h) and is at most 24h")
+                : new End(verb, new JobResult(result.kind(), delay, result.detail()));
     }
 
     private static Settlement extend(String argument) {

@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class GroupOptions {
     public static final GroupOptions DEFAULTS =
-            new GroupOptions(GroupOption.ALL.stream().map(GroupOption::defaultValue).toArray());
+            new GroupOptions(
+                    GroupOption.ALL.stream().map(GroupOption::defaultValue).toArray(), false);
 
     private final Object[] values;
     private final RetryPolicy retry;
 
-    private GroupOptions(Object[] values) {
+    /** Whether an operator has written {@code on-reject}, possibly with its default value. */
+    private final boolean onRejectStated;
+
+    private GroupOptions(Object[] values, boolean onRejectStated) {
         this.values = values;
+        this.onRejectStated = onRejectStated;
         this.retry =
                 new RetryPolicy(
                         get(GroupOption.ACK_TIMEOUT),
@@ -36,7 +41,16 @@ public final class GroupOptions {
         }
         Object[] changed = values.clone();
         changed[option.index()] = value;
-        return new GroupOptions(changed);
+        return new GroupOptions(changed, onRejectStated);
+    }
+
+    public GroupOptions withOnRejectStated(boolean stated) {
+        return stated == onRejectStated ? this : new GroupOptions(values, stated);
+    }
+
+    /** Whether the operator has asked for rejected jobs to be discarded, even dead ones. */
+    public boolean discardsExplicitly() {
+        return onRejectStated && get(GroupOption.ON_REJECT) == GroupSettings.OnReject.DISCARD;
     }
 
     public GroupOptions with(RetryPolicy policy) {
@@ -61,7 +75,9 @@ public final class GroupOptions {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof GroupOptions that && Arrays.equals(values, that.values);
+        return other instanceof GroupOptions that
+                && Arrays.equals(values, that.values)
+                && discardsExplicitly() == that.discardsExplicitly();
     }
 
     @Override

@@ -2,14 +2,16 @@ package io.rotamq.core.retry;
 
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Internal;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
  * How often messages went unacknowledged. Kept apart from the messages, so that a successful
  * delivery costs nothing and a message that returns from another node is recognised. Bounded: the
- * entry that failed least recently is forgotten. Shared by all shards, and locked only when a
- * connection ends or a delivery is rejected.
+ * entry that failed least recently is forgotten. Shared by all shards; reads take no lock.
  */
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;
@@ -18,7 +20,15 @@ public final class FailureCounts {
      * @param subscription hash of its name
      * @param publisher hash of its client identifier: arrivals are unique only within one shard
      */
-    private record Key(int subscription, long message, int publisher) {}
+    private record Key(int subscription, long message, int publisher) {
+        /**
+         * The entry that counts the message's changes of suspicion, so it is odd for a suspect. As
+         * a count that only rises it reaches the other nodes like that of the failures.
+         */
+        Key ofSuspicion() {
+            return new Key(~subscription, message, publisher);
+        }
+    }
 
     /** A message's failed attempts in one group, in terms that every node shares. */
     @Internal
@@ -26,10 +36,11 @@ public final class FailureCounts {
 
     private static final class Counts {
         int unacknowledged;
-        int failures;
+        volatile int failures;
     }
 
-    private final LinkedHashMap<Key, Counts> counts = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Key, Counts> counts = new ConcurrentHashMap<>();
+    private final SequencedSet<Key> byRecency = new LinkedHashSet<>();
     private volatile boolean stopped;
     private volatile Consumer<Attempts> listener = _ -> {};
 
@@ -42,10 +53,40 @@ public final class FailureCounts {
      * The message was rejected, or is the likeliest cause of a connection's end; returns how often.
      */
     public int countFailure(String subscription, Message message) {
-        Key key = key(subscription, message);
+        return increment(key(subscription, message), message);
+    }
+
+    public int failures(String subscription, Message message) {
+        return isEmpty() ? 0 : failures(key(subscription, message));
+    }
+
+    /** Whether the message was running when a connection was lost, and has had no answer since. */
+    public boolean isSuspect(String subscription, Message message) {
+        return !isEmpty() && failures(key(subscription, message).ofSuspicion()) % 2 == 1;
+    }
+
+    public void setSuspect(String subscription, Message message, boolean suspect) {
+        if (isSuspect(subscription, message) != suspect) {
+            increment(key(subscription, message).ofSuspicion(), message);
+        }
+    }
+
+    /** Whether no message has failed since the start. */
+    public boolean isEmpty() {
+        return counts.isEmpty();
+    }
+
+    private int failures(Key key) {
+        Counts found = counts.get(key);
+        return found == null ? 0 : found.failures;
+    }
+
+    private int increment(Key key, Message message) {
         int failures;
         synchronized (this) {
-            failures = ++countsOf(key).failures;
+            Counts own = countsOf(key);
+            failures = own.failures + 1;
+            own.failures = failures;
         }
         if (message.identity() != 0) {
             listener.accept(
@@ -81,8 +122,9 @@ public final class FailureCounts {
 
     private Counts countsOf(Key key) {
         if (counts.size() > CAPACITY) {
-            counts.pollFirstEntry();
+            counts.remove(byRecency.removeFirst());
         }
+        byRecency.addLast(key);
         return counts.computeIfAbsent(key, _ -> new Counts());
     }
 }

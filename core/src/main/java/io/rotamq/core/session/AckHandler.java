@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.Connection;
@@ -18,16 +19,18 @@ import io.rotamq.mqtt.ReasonCode;
 public final class AckHandler {
     private AckHandler() {}
 
-    public static void puback(Session session, int packetId, ReasonCode reasonCode) {
+    public static void puback(
+            Session session, int packetId, ReasonCode reasonCode, Details details) {
         InflightDelivery finished = SessionCommands.puback(session.state(), packetId);
         if (finished == null) {
             unmatched(session, "PUBACK", packetId);
         } else {
-            finish(session, finished, reasonCode);
+            finish(session, finished, reasonCode, details);
         }
     }
 
-    public static void pubrec(Session session, int packetId, ReasonCode reasonCode) {
+    public static void pubrec(
+            Session session, int packetId, ReasonCode reasonCode, Details details) {
         DeliverySender sender = session.outbox.sender;
         Connection to = sender.connection();
         if (to == null) {
@@ -38,7 +41,8 @@ public final class AckHandler {
                 session.state().execute(received);
                 sender.sendPubrel(to, received.delivery());
             }
-            case SessionChange.Finished refused -> finish(session, refused.delivery(), reasonCode);
+            case SessionChange.Finished refused ->
+                    finish(session, refused.delivery(), reasonCode, details);
             case null, default -> {
                 boolean late = unmatched(session, "PUBREC", packetId);
                 // A negative PUBREC ends the exchange [MQTT-4.3.3-4].
@@ -58,8 +62,24 @@ public final class AckHandler {
         if (finished == null) {
             unmatched(session, "PUBCOMP", packetId);
         } else {
-            finish(session, finished, ReasonCode.SUCCESS);
+            finish(session, finished, ReasonCode.SUCCESS, Details.NONE);
         }
+    }
+
+    /** The connection is about to end through no fault of its jobs, so none is charged. */
+    public static void returnWithoutCost(Session session) {
+        Outbox outbox = session.outbox;
+        if (session.isOnline()) {
+            outbox.failures().spareAll();
+        }
+        if (outbox.jobs != null) {
+            outbox.jobs.spareAll();
+        }
+    }
+
+    /** The client wants to know the attempt of each delivery from a plain group. */
+    public static void numberAttempts(Session session) {
+        session.outbox.sender.numberAttempts();
     }
 
     /**
@@ -83,12 +103,18 @@ public final class AckHandler {
         return false;
     }
 
-    private static void finish(Session session, InflightDelivery delivery, ReasonCode reasonCode) {
+    private static void finish(
+            Session session, InflightDelivery delivery, ReasonCode reasonCode, Details details) {
         Outbox outbox = session.outbox;
 
         measure(session, delivery, reasonCode);
         boolean returned =
-                reasonCode.isError() && outbox.failures().rejected(delivery, outbox.unfinished());
+                reasonCode.isError()
+                        && outbox.failures()
+                                .rejected(
+                                        delivery,
+                                        JobResult.ofRejection(details),
+                                        outbox.unfinished());
         if (!returned && delivery.ref == null) {
             session.state().apply(SessionChange.Unstored.FINISHED, delivery);
         } else if (!returned) {
@@ -97,12 +123,12 @@ public final class AckHandler {
         }
         if (delivery.listener == null) {
             count(session, delivery, reasonCode, returned);
+        } else if (reasonCode.isError()) {
+            delivery.listener.rejected(details);
         } else {
-            delivery.listener.settled(
-                    reasonCode.isError()
-                            ? DeliveryListener.Outcome.REJECTED
-                            : DeliveryListener.Outcome.ACKNOWLEDGED);
+            delivery.listener.settled(DeliveryListener.Outcome.ACKNOWLEDGED);
         }
+        outbox.sender.deliveryEnded();
         if (outbox.sender.isWronglyBlocked()) {
             session.writable();
         }

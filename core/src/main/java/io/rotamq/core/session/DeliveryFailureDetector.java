@@ -1,14 +1,17 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.JobResult;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.LikeliestCause;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.ReasonCode;
@@ -19,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * overdue, and the message that most likely ended a connection. Owned by the session's shard.
  *
  * <p>Only one delivery fails per connection, so that prefetched messages do not share the fate of a
- * poison message ({@link LikeliestCause}).
+ * poison message ({@link LikeliestCause}). All of them become suspects, and a lost connection gives
+ * up only a message that ran alone ({@link Suspicion}).
  */
 final class DeliveryFailureDetector {
     private static final EventType FAILING = EventType.warning("delivery_keeps_failing");
@@ -43,6 +47,7 @@ final class DeliveryFailureDetector {
     private int ahead;
 
     private boolean timedOut;
+    private boolean givenBack;
     private long withdrawnEpoch = DispatchFence.NO_EPOCH;
 
     DeliveryFailureDetector(
@@ -90,6 +95,11 @@ final class DeliveryFailureDetector {
                 : member.group().settings().retry().ackTimeout();
     }
 
+    /** The connection is about to end through no fault of its deliveries. */
+    void spareAll() {
+        givenBack = true;
+    }
+
     /**
      * Counts the failed attempt, and withdraws its message from the session if it keeps failing.
      */
@@ -98,16 +108,24 @@ final class DeliveryFailureDetector {
         InflightDelivery failed = timedOut ? timed : likeliestCause();
         timed = null;
         timedOut = false;
+        givenBack = false;
         Member member = failed == null ? null : failed.member;
         if (failed == null || member == null || member.group().hasEnded()) {
             return;
+        }
+        RetryPolicy policy = member.group().settings().retry();
+        if (reason == FailureReason.DISCONNECTED) {
+            suspectAll();
+            int failures = counts.failures(subscription(failed), failed.message);
+            if (policy.isExhausted(failures + 1) && inflight.sharedOnWire() > 1) {
+                return;
+            }
         }
         boolean mayBeOvertaken = member.group().ordersByKey() || !member.group().hasAffinity();
         if (reason == FailureReason.ACK_TIMEOUT && mayBeOvertaken) {
             deferNeighbours(member, failed, unfinished);
         }
-        Failure failure = charge(failed, reason);
-        RetryPolicy policy = member.group().settings().retry();
+        Failure failure = new Failure(charge(failed), reason, session.clientId());
         // A QoS 2 exchange can only be completed by this session [MQTT-4.8.2-4].
         boolean withdrawn =
                 failed.qos == 1
@@ -119,6 +137,18 @@ final class DeliveryFailureDetector {
         if (withdrawn) {
             withdrawnEpoch = session.window().epoch();
             unfinished.withdraw(member, failed, failure);
+        }
+    }
+
+    private void suspectAll() {
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            Member member = o.member;
+            if (member != null
+                    && o.isOnWire()
+                    && !member.hasLeft()
+                    && member.group().settings().retry().maximumAttempts() > 0) {
+                counts.setSuspect(subscription(o), o.message, true);
+            }
         }
     }
 
@@ -142,13 +172,31 @@ final class DeliveryFailureDetector {
     }
 
     /** Returns a rejected delivery to its group; false if the group discards it. */
-    boolean rejected(InflightDelivery delivery, UnfinishedDeliveries unfinished) {
+    boolean rejected(InflightDelivery delivery, JobResult result, UnfinishedDeliveries unfinished) {
         Member member = delivery.member;
-        if (member == null
-                || member.group().settings().get(GroupOption.ON_REJECT) == OnReject.DISCARD) {
+        if (member == null || discards(member.group().settings(), result)) {
             return false;
         }
-        Failure failure = charge(delivery, FailureReason.REJECTED);
+        if (result.isGivenBack() && result.delay() <= 0) {
+            unfinished.giveBack(member, delivery);
+            return true;
+        }
+        boolean charged = !result.isGivenBack();
+        if (charged) {
+            counts.setSuspect(subscription(delivery), delivery.message, false);
+        }
+        Failure failure =
+                new Failure(
+                        charged ? charge(delivery) : 0,
+                        FailureReason.REJECTED,
+                        session.clientId(),
+                        charged,
+                        result.detail(),
+                        switch (result.kind()) {
+                            case REJECTED -> Failure.Request.NONE;
+                            case DEAD -> new Failure.Request.Dead();
+                            default -> new Failure.Request.Retry(result.delay());
+                        });
         if (failure.attempts() >= REPEATED) {
             log(member, delivery, failure);
         }
@@ -156,11 +204,17 @@ final class DeliveryFailureDetector {
         return true;
     }
 
-    private Failure charge(InflightDelivery failed, FailureReason reason) {
-        return new Failure(
-                counts.countFailure(subscription(failed), failed.message),
-                reason,
-                session.clientId());
+    private static boolean discards(GroupSettings settings, JobResult result) {
+        return switch (result.kind()) {
+            case REJECTED -> settings.get(GroupOption.ON_REJECT) == OnReject.DISCARD;
+            case DEAD -> settings.options().discardsExplicitly();
+            default -> false;
+        };
+    }
+
+    /** Returns the message's failed attempts, this one included. */
+    private int charge(InflightDelivery failed) {
+        return counts.countFailure(subscription(failed), failed.message);
     }
 
     private void log(Member member, InflightDelivery failed, Failure failure) {
@@ -186,7 +240,7 @@ final class DeliveryFailureDetector {
     }
 
     private @Nullable InflightDelivery likeliestCause() {
-        if (counts.isStopped() || !hasSharedInFlight()) {
+        if (givenBack || counts.isStopped() || !hasSharedInFlight()) {
             return null;
         }
         LikeliestCause<InflightDelivery> cause = new LikeliestCause<>();
@@ -195,7 +249,9 @@ final class DeliveryFailureDetector {
             boolean suspect = o.isOnWire() && (o.member == null || !o.member.hasLeft());
             cause.consider(o, suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0);
         }
-        return cause.result();
+        InflightDelivery likeliest = cause.result();
+        InflightDelivery known = session.outbox.sender.runningSuspect();
+        return likeliest == null || likeliest.member == null || known == null ? likeliest : known;
     }
 
     private boolean hasSharedInFlight() {

@@ -19,6 +19,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayDeque;
@@ -53,6 +54,9 @@ final class DeliverySender {
     private @Nullable Connection connection;
     private boolean blocked;
 
+    /** Null until a delivery on the current connection needs it. */
+    private @Nullable FailedDeliveries failed;
+
     DeliverySender(Session session, SessionPort port, SessionState state, SendQuota quota) {
         this.session = session;
         this.port = port;
@@ -77,6 +81,40 @@ final class DeliverySender {
         connection = null;
         awaitingCommit = OFFLINE;
         traceConnection(TraceEvent.Step.DISCONNECT);
+    }
+
+    /** Call once the blame for the connection's end has been decided. */
+    void releaseHeld() {
+        if (failed != null) {
+            failed.connectionEnded();
+            failed = null;
+        }
+    }
+
+    /** From now on this connection is told the attempt of plain groups' deliveries. */
+    void numberAttempts() {
+        Connection to = connection;
+        if (to != null) {
+            failed(to).numberAttempts();
+        }
+    }
+
+    /** Sends the deliveries that were held back for one that has ended. */
+    void deliveryEnded() {
+        if (failed != null) {
+            failed.deliveryEnded();
+        }
+    }
+
+    @Nullable InflightDelivery runningSuspect() {
+        return failed == null ? null : failed.runningSuspect();
+    }
+
+    private FailedDeliveries failed(Connection to) {
+        if (failed == null) {
+            failed = new FailedDeliveries(session, to);
+        }
+        return failed;
     }
 
     private void traceConnection(TraceEvent.Step type) {
@@ -232,7 +270,7 @@ final class DeliverySender {
         MessageStore messageStore = port.messageStore();
         boolean needsCommit = delivery.qos == 2 && delivery.ref != null;
         if (messageStore == null || (awaitingCommit.isEmpty() && !needsCommit)) {
-            transmit(to, delivery, delivery.sent);
+            transmitUnlessHeld(to, delivery);
             return;
         }
         awaitingCommit.add(new Uncommitted(delivery, messageStore.journal().written()));
@@ -259,9 +297,23 @@ final class DeliverySender {
             awaitingCommit.remove();
             // The client may have acknowledged it before this resend.
             if (inflight.get(first.packetId) == first && first.stage == Stage.PUBLISHED) {
-                transmit(to, first, first.sent);
+                transmitUnlessHeld(to, first);
             }
         }
+    }
+
+    private void transmitUnlessHeld(Connection to, InflightDelivery delivery) {
+        Member member = delivery.member;
+        if (member != null && (failed != null || mayHaveSuspects(member))) {
+            failed(to).send(delivery, member);
+        } else {
+            transmit(to, delivery, delivery.sent);
+        }
+    }
+
+    private boolean mayHaveSuspects(Member member) {
+        return member.group().settings().retry().maximumAttempts() > 0
+                && !session.failureCounts().isEmpty();
     }
 
     /**
@@ -325,6 +377,13 @@ final class DeliverySender {
     }
 
     void transmit(Connection to, InflightDelivery delivery, boolean dup) {
+        transmit(to, delivery, delivery.message.publish(), dup);
+    }
+
+    /**
+     * @param publish the delivery's message, possibly with further properties
+     */
+    void transmit(Connection to, InflightDelivery delivery, Publish publish, boolean dup) {
         delivery.sent = true;
         Message message = delivery.message;
         delivery.sentAt = (int) port.meter().latencies().now();
@@ -333,7 +392,7 @@ final class DeliverySender {
                     .sent(delivery.packetId, dup, delivery.retain());
         }
         to.publish(
-                message.publish(),
+                publish,
                 delivery.packetId,
                 delivery.qos,
                 dup,

@@ -51,6 +51,17 @@ final class InflightTable {
         return first;
     }
 
+    /**
+     * How many deliveries of plain groups the current connection has been sent and not answered.
+     */
+    int sharedOnWire() {
+        int count = 0;
+        for (InflightDelivery o = first; o != null; o = o.next) {
+            count += o.member != null && o.isOnWire() ? 1 : 0;
+        }
+        return count;
+    }
+
     /** The next free identifier [MQTT-2.2.1-4]; 0 if all are in use. */
     int nextId() {
         int id = lastId;

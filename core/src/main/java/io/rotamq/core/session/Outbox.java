@@ -158,6 +158,7 @@ final class Outbox {
         if (failures != null || inflight.size() > 0) {
             failures().connectionEnded(unfinished());
         }
+        sender.releaseHeld();
         SourceDeliveries.connectionEnded(state, this);
         replays = hasReplays() ? replays : null;
         queue.compact();

@@ -77,7 +77,10 @@ final class UnfinishedDeliveries {
         Returns returns = new Returns(port);
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             if (o == failed || (ordered && o.member == member && o.qos == 1)) {
-                returns.add(member, takeBack(o, failure).withFailure(o == failed ? failure : null));
+                returns.add(
+                        member,
+                        takeBack(o, failure.reason().label())
+                                .withFailure(o == failed ? failure : null));
             }
         }
         returnQueued(other -> ordered && other == member, returns);
@@ -90,13 +93,20 @@ final class UnfinishedDeliveries {
      */
     void withdrawOnly(Member member, InflightDelivery failed, Failure failure) {
         Returns returns = new Returns(port);
-        returns.add(member, takeBack(failed, failure).withFailure(failure));
+        returns.add(member, takeBack(failed, failure.reason().label()).withFailure(failure));
         returns.send();
     }
 
-    private BacklogEntry takeBack(InflightDelivery delivery, Failure failure) {
+    /** Returns one delivery that has not failed. */
+    void giveBack(Member member, InflightDelivery delivery) {
+        Returns returns = new Returns(port);
+        returns.add(member, takeBack(delivery, "returned"));
+        returns.send();
+    }
+
+    private BacklogEntry takeBack(InflightDelivery delivery, String reason) {
         state.execute(new SessionChange.Finished(delivery, Disposition.RETURNED));
-        state.traceReturn(delivery, failure.reason().label());
+        state.traceReturn(delivery, reason);
         MessageStore messageStore = port.messageStore();
         if (delivery.qos == 2 && delivery.ref != null && messageStore != null) {
             // The client has refused it, so recovery need not fear a duplicate.

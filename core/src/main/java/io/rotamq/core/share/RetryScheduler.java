@@ -80,12 +80,20 @@ final class RetryScheduler {
 
     private static boolean isGivenUp(GroupSettings settings, Failure failure) {
         boolean refused =
-                failure.reason() == FailureReason.REJECTED
-                        && settings.get(GroupOption.ON_REJECT) == OnReject.DEAD_LETTER;
+                switch (failure.request()) {
+                    case Failure.Request.None() ->
+                            failure.reason() == FailureReason.REJECTED
+                                    && settings.get(GroupOption.ON_REJECT) == OnReject.DEAD_LETTER;
+                    case Failure.Request.Retry _ -> false;
+                    case Failure.Request.Dead() -> true;
+                };
         return failure.charged() && (refused || settings.retry().isExhausted(failure.attempts()));
     }
 
     private static long delay(GroupSettings settings, Failure failure) {
+        if (failure.request() instanceof Failure.Request.Retry(long delay) && delay >= 0) {
+            return delay;
+        }
         return failure.reason() == FailureReason.REJECTED
                 ? settings.options().backOff(failure.attempts())
                 : settings.retry().delayAfter(failure.attempts());

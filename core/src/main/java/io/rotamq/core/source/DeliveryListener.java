@@ -1,5 +1,7 @@
 package io.rotamq.core.source;
 
+import io.rotamq.mqtt.Details;
+
 /**
  * Hears the end of a delivery from a {@link GroupSource}. The session neither stores, queues nor
  * resends such a delivery, and forgets it without a call when the connection ends.
@@ -20,4 +22,9 @@ public interface DeliveryListener {
 
     /** Called at most once, on the session's shard. Must not call into the session. */
     void settled(Outcome outcome);
+
+    /** In place of {@link #settled}, for a negative PUBACK with what it says. */
+    default void rejected(Details details) {
+        settled(Outcome.REJECTED);
+    }
 }

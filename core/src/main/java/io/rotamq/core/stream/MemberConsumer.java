@@ -148,11 +148,16 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     private void start(Publish publish, JobListener listener) {
         ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
         if (jobs == null || member.hasLeft()) {
-            report(listener, JobResult.Kind.UNSENT.result());
-            session.unclaim(epoch);
+            returnUnsent(listener);
         } else {
             tracker.start(jobs, publish, listener, isExplicit());
         }
+    }
+
+    @Override
+    public void returnUnsent(JobListener listener) {
+        report(listener, JobResult.Kind.UNSENT.result());
+        session.unclaim(epoch);
     }
 
     @Override

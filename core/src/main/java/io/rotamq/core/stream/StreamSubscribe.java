@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamSubscribe {
     private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
     private static final int MAX_NAMED_GROUPS = 5;
+    private static final String NEEDS_DURABLE = "settle=explicit needs a durable group; ";
 
     private final Streams streams;
     private final int shard;
@@ -76,9 +77,13 @@ public final class StreamSubscribe {
         Admission admission = admitConsumer(group, qos);
         return admission instanceof Admission.Ordinary && isExplicit()
                 ? new Admission.Refused(
-                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-                        "settle=explicit needs a durable group; " + advice(group))
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_DURABLE + advice(group))
                 : admission;
+    }
+
+    /** Whether the reason of a refusal is only that a plain group has no explicit settlement. */
+    public static boolean isNotDurable(@Nullable String reason) {
+        return reason != null && reason.startsWith(NEEDS_DURABLE);
     }
 
     /** Beside a durable group with the same filter, the share name is probably mistyped. */

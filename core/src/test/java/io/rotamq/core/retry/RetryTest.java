@@ -54,6 +54,10 @@ class RetryTest {
         Peer inspector = subscriber("inspector", "dead");
         subscriber("w", POOL);
         publish(1, 1, 2);
+        Peer suspicious = connect("w");
+        pass(1);
+        assertThat(deliveries(suspicious)).as("a last attempt runs alone").containsExactly("1");
+        assertThat(deliveries(inspector)).isEmpty();
 
         Peer rebooted = connect("w");
         pass(1);
@@ -67,11 +71,11 @@ class RetryTest {
         start(new RetryPolicy(0, 2, 0, TopicName.of("dead")));
         Peer inspector = subscriber("inspector", "dead");
         List<Peer> busy = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 2; i++) {
             busy.add(subscriber("w" + i, POOL));
         }
         // QoS 2 jobs stay where they are, so each worker has an older job of its own.
-        publish(2, 1, 2, 3, 4);
+        publish(2, 1, 2);
         publish(1, 9);
 
         for (Peer worker : busy) {
@@ -79,6 +83,10 @@ class RetryTest {
             worker.drop();
             pass(1);
         }
+        Peer idle = subscriber("idle", POOL);
+        assertThat(deliveries(idle)).containsExactly("9");
+        idle.drop();
+        pass(1);
 
         assertThat(deliveries(inspector)).containsExactly("9");
     }

@@ -145,8 +145,13 @@ class StreamRedeliveryTest {
             assertThat(a.unanswered.getFirst().attempt()).isEqualTo(attempt);
             a.kill();
             world.pass(300);
-            world.crash();
+            if (attempt < 3) {
+                world.crash();
+            }
         }
+        StreamClient last = world.consumer("a", 20);
+        assertThat(last.payloads()).as("a last attempt runs alone").containsExactly("k:13");
+        last.kill();
 
         assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("k:13");
         assertThat(world.worker("a").seen)

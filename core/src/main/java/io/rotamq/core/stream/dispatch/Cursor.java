@@ -2,6 +2,8 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -13,6 +15,11 @@ final class Cursor {
 
     private final OffsetSet unacknowledged = new OffsetSet();
     private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
+
+    /**
+     * The offsets that were running when a connection was lost. Not stored: they are found again.
+     */
+    private final Set<Long> suspects = new HashSet<>();
 
     /** The first offset that was never read. */
     private long next;
@@ -71,11 +78,24 @@ final class Cursor {
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
         }
+        setSuspect(offset, false);
         revision++;
     }
 
     Attempts attempts(long offset) {
         return attempts.isEmpty() ? Attempts.NONE : attempts.getOrDefault(offset, Attempts.NONE);
+    }
+
+    boolean isSuspect(long offset) {
+        return !suspects.isEmpty() && suspects.contains(offset);
+    }
+
+    void setSuspect(long offset, boolean suspect) {
+        if (suspect) {
+            suspects.add(offset);
+        } else if (!suspects.isEmpty()) {
+            suspects.remove(offset);
+        }
     }
 
     Attempts endAttempt(long offset, boolean failed) {

@@ -34,11 +34,15 @@ final class DispatchTrace {
 
     /** A disconnect is recorded by the session. */
     static void failed(Delivery delivery, FailureReason reason) {
+        if (reason != FailureReason.DISCONNECTED) {
+            returned(delivery, reason.label());
+        }
+    }
+
+    static void returned(Delivery delivery, String reason) {
         Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
-        if (tracer.isOn() && reason != FailureReason.DISCONNECTED) {
-            describe(tracer.event(Step.RETURN), delivery)
-                    .with(Field.REASON, reason.label())
-                    .record();
+        if (tracer.isOn()) {
+            describe(tracer.event(Step.RETURN), delivery).with(Field.REASON, reason).record();
         }
     }
 

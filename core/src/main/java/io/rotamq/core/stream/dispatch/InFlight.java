@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
@@ -65,6 +66,9 @@ final class InFlight {
             late(delivery, result);
             return;
         }
+        if (kind.isAnswer()) {
+            delivery.dispatcher.reader.cursor.setSuspect(delivery.offset, false);
+        }
         switch (kind) {
             case ACKNOWLEDGED -> acknowledged(delivery);
             case REJECTED -> rejected(delivery);
@@ -83,7 +87,7 @@ final class InFlight {
                 releaseUncharged(delivery, true);
             }
             case LOST, RETURNED, EVICTED -> lost(delivery, result);
-            case UNSENT -> unsent(delivery);
+            case UNSENT -> unsent(delivery, result);
             case TOO_LARGE -> {
                 context.loop.meter().event(TOO_LARGE, context, describe(delivery));
                 fail(delivery, FailureReason.REJECTED, result);
@@ -123,8 +127,17 @@ final class InFlight {
     /** A node of the first release with streams reports all deliveries as lost, oldest first. */
     private void lost(Delivery delivery, JobResult result) {
         ConsumerState consumer = delivery.consumer;
+        PartitionDispatcher dispatcher = delivery.dispatcher;
+        boolean likeliest = result.kind() == JobResult.Kind.LOST;
         consumer.lost = true;
-        if (result.kind() == JobResult.Kind.LOST && !consumer.charged) {
+        if ((likeliest || result.isAmongOthers()) && dispatcher.isRetained(delivery.offset)) {
+            dispatcher.reader.cursor.setSuspect(delivery.offset, true);
+        }
+        // Only a job that ran alone is given up for a lost connection.
+        boolean uncertain =
+                result.isAmongOthers()
+                        && dispatcher.suspicion(delivery.offset) == Suspicion.LAST_ATTEMPT;
+        if (likeliest && !uncertain && !consumer.charged) {
             consumer.charged = true;
             fail(delivery, FailureReason.DISCONNECTED, result);
             return;
@@ -150,7 +163,12 @@ final class InFlight {
                 afterTimeout && passable ? context.options().retry().delayAfter(deliveries) : 0);
     }
 
-    private void unsent(Delivery delivery) {
+    private void unsent(Delivery delivery, JobResult result) {
+        if (result.isGivenBack()) {
+            DispatchTrace.returned(delivery, "returned");
+            delivery.dispatcher.retries.releaseAfter(delivery, Math.max(0, result.delay()));
+            return;
+        }
         context.retract(SubscriptionCounter.DELIVERED);
         if (delivery.dispatcher.reader.cursor.attempts(delivery.offset).deliveries() > 0) {
             context.retract(SubscriptionCounter.REDELIVERED);

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.SuspectMark;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -113,13 +115,21 @@ abstract class PartitionDispatcher {
                         false,
                         0,
                         record.remainingExpiry(context.wallNow),
-                        properties.of(record, attempt));
+                        SuspectMark.add(
+                                properties.of(record, attempt), suspicion(record.offset())));
         DispatchTrace.chose(this, record.offset(), publish.topic(), to.consumer);
         inFlight++;
         retries.supersede(record.offset());
         Delivery delivery = deliveries.begin(this, record.offset(), to, key);
         delivery.expiry = publish.messageExpiry();
         to.consumer.deliver(reader.partition.index(), publish, delivery);
+    }
+
+    final Suspicion suspicion(long offset) {
+        return Suspicion.of(
+                reader.cursor.isSuspect(offset),
+                reader.cursor.attempts(offset).failures(),
+                context.options().retry().maximumAttempts());
     }
 
     /** Suspends the record until {@link #finish} or {@link #release}. */

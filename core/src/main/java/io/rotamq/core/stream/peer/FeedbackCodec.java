@@ -37,7 +37,7 @@ final class FeedbackCodec {
                                 .number(0));
         for (int i = 0; i < all.size(); i++) {
             JobResult result = all.get(i).result();
-            if (result.kind() != nearest(result.kind())) {
+            if (!result.equals(nearest(result.kind()).result())) {
                 out.number(i)
                         .constant(result.kind())
                         .number(result.delay() + 1)

@@ -95,7 +95,9 @@ public final class SharingRules {
                 Arrays.stream(BacklogLimit.values())
                         .filter(limit -> all || values.isSet(OptionSettings.of(limit.option())))
                         .collect(Collectors.toUnmodifiableSet());
-        return GroupSettings.of(label, OptionSettings.read(values), fixed);
+        boolean stated = values.isSet(OptionSettings.of(GroupOption.ON_REJECT));
+        return GroupSettings.of(
+                label, OptionSettings.read(values).withOnRejectStated(stated), fixed);
     }
 
     private Values values(List<SharingRule> layers) {

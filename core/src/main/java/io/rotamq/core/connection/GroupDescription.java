@@ -1,0 +1,71 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.UserProperty;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The user properties of a SUBACK that tell a worker, on request, how its group treats jobs. */
+final class GroupDescription {
+    private static final UserProperty REQUEST = new UserProperty("rotamq-describe", "group");
+
+    private GroupDescription() {}
+
+    static boolean isRequested(Subscribe subscribe) {
+        return subscribe.userProperties().contains(REQUEST);
+    }
+
+    static List<UserProperty> of(SubscriptionFilter group, Routes routes, Catalog catalog) {
+        return catalog.serving(group)
+                .flatMap(stream -> stream.subscription(group))
+                .map(GroupDescription::durable)
+                .orElseGet(() -> plain(routes.settingsOf(group)));
+    }
+
+    private static List<UserProperty> durable(SubscriptionDefinition group) {
+        String order =
+                switch (group.type()) {
+                    case SHARED -> "none";
+                    case KEY_SHARED -> "key";
+                    case FAILOVER, EXCLUSIVE -> "partition";
+                };
+        return common("durable", group.type(), order, group.retry().maximumAttempts());
+    }
+
+    private static List<UserProperty> plain(GroupSettings group) {
+        String order =
+                switch (group.choice().strategy()) {
+                    case ROUND_ROBIN_PER_GROUP, ROUND_ROBIN, RANDOM, LOCAL, LEAST_INFLIGHT ->
+                            "none";
+                    case KEY_SHARED -> "key";
+                    case HASH_TOPIC -> "topic";
+                    case STICKY, HASH_CLIENTID -> "publisher";
+                    case FAILOVER, EXCLUSIVE -> "all";
+                };
+        List<UserProperty> all =
+                common("plain", group.choice().strategy(), order, group.retry().maximumAttempts());
+        all.add(new UserProperty("group-offline-members", label(group.offlineMembers())));
+        return all;
+    }
+
+    private static List<UserProperty> common(
+            String kind, Enum<?> type, String order, int attempts) {
+        return new ArrayList<>(
+                List.of(
+                        new UserProperty("rotamq-results", "dead retry return"),
+                        new UserProperty("group-kind", kind),
+                        new UserProperty("group-type", label(type)),
+                        new UserProperty("group-order", order),
+                        new UserProperty("group-max-attempts", Integer.toString(attempts))));
+    }
+
+    private static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}
