@@ -8,24 +8,27 @@ import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds each connection's pipeline: PROXY protocol, TLS, WebSocket, MQTT. One per listener, used
- * on all loops.
+ * Builds each connection's pipeline: PROXY protocol, connection rate, TLS, WebSocket, MQTT. One per
+ * listener, used on all loops.
  */
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final Endpoint endpoint;
     private final EventLoops loops;
     private final TransportLimits limits;
     private final @Nullable TlsContexts tls;
+    private final @Nullable AdmissionQueue admissions;
 
     ConnectionInitializer(
             Endpoint endpoint,
             EventLoops loops,
             TransportLimits limits,
-            @Nullable TlsContexts tls) {
+            @Nullable TlsContexts tls,
+            @Nullable AdmissionQueue admissions) {
         this.endpoint = endpoint;
         this.loops = loops;
         this.limits = limits;
         this.tls = tls;
+        this.admissions = admissions;
     }
 
     @Override
@@ -33,6 +36,10 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         ChannelPipeline pipeline = channel.pipeline();
         if (endpoint.proxyProtocol()) {
             pipeline.addLast(new ProxyHeaderDecoder(endpoint.proxyCertificate()));
+        }
+        boolean plainTcp = tls == null && endpoint.webSocketPath() == null;
+        if (admissions != null) {
+            pipeline.addLast(new WaitingConnection(admissions, channel, plainTcp));
         }
         TlsContexts contexts = tls;
         if (contexts != null) {
@@ -51,10 +58,6 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         }
         pipeline.addLast(
                 new ConnectionHandler(
-                        channel,
-                        loops.of(channel.eventLoop()),
-                        contexts == null && path == null,
-                        endpoint.name(),
-                        limits));
+                        channel, loops.of(channel.eventLoop()), plainTcp, endpoint.name(), limits));
     }
 }

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.rotamq.core.client.TokenBucket;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
@@ -13,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the connection limit by closing further connections as soon as they are accepted. All
@@ -24,11 +22,6 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private static final EventType REFUSED =
             new EventType("connect_refused", "too_many_connections", true);
 
-    private static final EventType SLOWED = EventType.warning("connections_rate_limited");
-
-    /** Guarded by itself; null without a rate limit. */
-    private final @Nullable TokenBucket rate;
-
     private final Meter meter;
     private final String explanation;
     private final int limit;
@@ -38,8 +31,6 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
 
     ConnectionLimiter(TransportLimits limits, TransportCounters counters, Meter meter) {
         this.limit = limits.maxConnections();
-        this.rate =
-                limits.connectionRate() == null ? null : new TokenBucket(limits.connectionRate());
         this.meter = meter;
         this.explanation =
                 limit + " connections are open: raise limits.max-connections or ulimit -n";
@@ -60,27 +51,6 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         counters.accepted.increment();
         connection.closeFuture().addListener(onClose);
         context.fireChannelRead(message);
-        if (rate != null) {
-            pauseIfOver(rate, context.channel());
-        }
-    }
-
-    /** Further connections wait in the listen backlog, where they cost the broker nothing. */
-    private void pauseIfOver(TokenBucket bucket, Channel listener) {
-        long wait;
-        synchronized (bucket) {
-            wait = bucket.take(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        }
-        if (wait > 0 && listener.config().isAutoRead()) {
-            meter.event(SLOWED, LogSubject.NODE, "new connections wait: limits.rate.connections");
-            listener.config().setAutoRead(false);
-            var _ =
-                    listener.eventLoop()
-                            .schedule(
-                                    () -> listener.config().setAutoRead(true),
-                                    wait,
-                                    TimeUnit.MILLISECONDS);
-        }
     }
 
     /** Without the port, so that one host's attempts are summarised together. */

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.rotamq.core.client.Rate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class Endpoints {
     private final TransportLimits limits;
     private final @Nullable TlsContexts tls;
     private final ConnectionLimiter limiter;
+    private final @Nullable AdmissionQueue admissions;
     private final List<Channel> listening = new ArrayList<>();
     private final List<BoundEndpoint> bound = new ArrayList<>();
 
@@ -31,8 +33,13 @@ public final class Endpoints {
         this.loops = loops;
         this.limits = limits;
         this.tls = tls;
-        this.limiter =
-                new ConnectionLimiter(limits, loops.counters(), loops.loop(0).shard().meter());
+        ShardLoop first = loops.loop(0);
+        this.limiter = new ConnectionLimiter(limits, loops.counters(), first.shard().meter());
+        Rate rate = limits.connectionRate();
+        this.admissions =
+                rate == null
+                        ? null
+                        : new AdmissionQueue(rate, first.shard().meter(), first.executor());
     }
 
     /**
@@ -97,7 +104,9 @@ public final class Endpoints {
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                                 new WriteBufferWaterMark(
                                         limits.lowWaterMark(), limits.outboundBuffer()))
-                        .childHandler(new ConnectionInitializer(endpoint, loops, limits, contexts));
+                        .childHandler(
+                                new ConnectionInitializer(
+                                        endpoint, loops, limits, contexts, admissions));
         if (contexts == null) {
             bootstrap.childOption(ChannelOption.RECVBUF_ALLOCATOR, ReadBuffers.DEFAULT);
         }
@@ -135,6 +144,9 @@ public final class Endpoints {
     public void stopAccepting() {
         for (Channel channel : listening) {
             channel.close().awaitUninterruptibly();
+        }
+        if (admissions != null) {
+            admissions.close();
         }
         TlsContexts contexts = tls;
         if (contexts != null) {

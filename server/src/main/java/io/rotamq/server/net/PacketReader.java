@@ -111,7 +111,7 @@ final class PacketReader {
     }
 
     /** Bytes that the first packet lacks; negative if more follow it. */
-    private static int shortfall(ByteBuf partial) {
+    static int shortfall(ByteBuf partial) {
         int start = partial.readerIndex();
         int available = partial.readableBytes();
         int length = 0;

@@ -43,7 +43,8 @@ class AcceptedChannelTest {
                                         channel.pipeline()
                                                 .addLast(
                                                         new ConnectionInitializer(
-                                                                endpoint, rig.loops, LIMITS, null));
+                                                                endpoint, rig.loops, LIMITS, null,
+                                                                null));
                                     }
                                 })
                         .bind(endpoint.host(), 0)
