@@ -264,7 +264,9 @@ final class DeliveryLedger {
                     shared
                             ? o.group != null && isOf(o.group, subscription.filter())
                             : isTo(o, session, subscription);
-            if (found && !replay && (shared || !o.sent)) {
+            // The retained copy may have survived a crash that took the live one.
+            boolean retainedCopy = !shared && o.lost && delivery.retain() && message.retain;
+            if (found && !replay && !retainedCopy && (shared || !o.sent)) {
                 o.mayBeReplay = delivery.retain();
                 return o;
             }
@@ -332,6 +334,7 @@ final class DeliveryLedger {
         simulation.check(
                 before.session.hasEnded()
                         || before.mayBeWithdrawn
+                        || before.wasUnsubscribed()
                         || simulation.regimes.of(obligation.group).skippedSince(before.step)
                         || simulation.regimes.of(obligation.group).wasKeyedSince(before.step)
                         || !before.session.core.isPersistent(),
@@ -355,6 +358,7 @@ final class DeliveryLedger {
         Exchange exchange =
                 new Exchange(obligation, session, delivery.packetId(), delivery.qos(), link);
         exchange.step = simulation.step;
+        exchange.subscription = session.subscription(delivery.identifiers()[0]);
         obligation.holder = exchange;
         session.exchanges.put(delivery.packetId(), exchange);
         takesCredit(link, delivery.packetId());

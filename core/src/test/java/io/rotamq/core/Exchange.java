@@ -22,6 +22,9 @@ final class Exchange {
     /** Its last acknowledgement was taken. */
     boolean completed;
 
+    /** The subscription by which it was sent; null for one that a crash restored. */
+    ModelSession.@Nullable ModelSubscription subscription;
+
     /** When PUBLISH was sent last. */
     int step;
 
@@ -69,6 +72,12 @@ final class Exchange {
     /** Whether it came to its end, or ended with its session. */
     boolean isDone() {
         return completed || (qos == 2 && session.hasEnded());
+    }
+
+    /** A member that has left its group keeps nothing while it is offline, even under keep. */
+    boolean wasUnsubscribed() {
+        return subscription != null
+                && !subscription.equals(session.subscriptions.get(subscription.filter()));
     }
 
     /** Whether the group may have given the message to somebody else. */

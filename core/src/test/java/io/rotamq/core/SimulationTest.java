@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.paging.TinyPages;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,5 +35,16 @@ class SimulationTest {
     @ValueSource(longs = {3_011_790, 4_005_895, 1_798_174_569})
     void keepsThemUnderSeedsThatOnceFoundAFault(long seed) {
         SimulationRun.run(seed, 600);
+    }
+
+    /**
+     * A retained copy survives the crash that takes the live one; and a member that has
+     * unsubscribed and then disconnects gives its messages back, although offline members keep
+     * theirs.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {-2_906, TinyPages.ODD_PAGING_SEED})
+    void theModelAllowsWhatTheManualPromises(long seed) {
+        SimulationRun.run(seed, 1_200);
     }
 }

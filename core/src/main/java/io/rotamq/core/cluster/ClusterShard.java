@@ -78,7 +78,7 @@ public final class ClusterShard {
                         node,
                         membership,
                         ports.link(),
-                        cluster.replicated()::isRecovering,
+                        cluster.replicated().recovered(),
                         deliveries,
                         receiver);
         this.backlogHandover = new BacklogHandover(shard, membership, deliveries);

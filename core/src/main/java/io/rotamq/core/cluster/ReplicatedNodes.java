@@ -8,6 +8,7 @@ import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
+import io.rotamq.core.cluster.ownership.RecoveredGroups;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
@@ -40,7 +41,7 @@ public final class ReplicatedNodes {
     private final RegistryCompleteness completeness;
     private final Retirement retirement;
     private BiConsumer<String, String> fetchRequests = (_, _) -> {};
-    private volatile Set<String> recoveringGroups = Set.of();
+    private final RecoveredGroups recovered;
 
     ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, RegistryAnnouncer announcer) {
         this.cluster = cluster;
@@ -48,6 +49,7 @@ public final class ReplicatedNodes {
         this.node = node;
         this.peers = peers;
         this.announcer = announcer;
+        this.recovered = new RecoveredGroups(membership);
         this.completeness =
                 new RegistryCompleteness(cluster.ports().node(), cluster.ports().registry());
         this.inDoubt = new InDoubtDeliveries(cluster.channels());
@@ -142,15 +144,13 @@ public final class ReplicatedNodes {
 
     /** Names the groups with recovered messages that are not in their backlogs yet. */
     public void recovering(Set<String> groups) {
-        if (cluster.settings().replicated() && !groups.equals(recoveringGroups)) {
-            recoveringGroups = groups;
+        if (recovered.recovering(groups)) {
             cluster.reassignKeyQueues(false);
         }
     }
 
-    boolean isRecovering(String group) {
-        return cluster.settings().replicated()
-                && (!membership.isComplete() || recoveringGroups.contains(group));
+    public RecoveredGroups recovered() {
+        return recovered;
     }
 
     /** The last step of a shard's handover; true once the process may exit. */
@@ -162,7 +162,7 @@ public final class ReplicatedNodes {
                 shard,
                 handedOver
                         && !membership.isLast()
-                        && recoveringGroups.isEmpty()
+                        && recovered.isDone()
                         && (shard > 0 || cluster.retained().hasSentDigests()));
     }
 

@@ -262,7 +262,10 @@ public final class PagedQueue<T> {
                         segment.id, segment.endOffset, segment.endOrdinal, message.size());
         new PageRecord(position, message.content(pager.clock()), message.identity(), options)
                 .put(pager.journal().record());
-        segment.lastArrival = Math.max(segment.lastArrival, message.arrival());
+        segment.lastArrival =
+                segment.isEmpty()
+                        ? message.arrival()
+                        : Math.max(segment.lastArrival, message.arrival());
         segment.firstArrival = segment.isEmpty() ? message.arrival() : segment.firstArrival;
         segment.endOffset += position.size();
         segment.endOrdinal++;

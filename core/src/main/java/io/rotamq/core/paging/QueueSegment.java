@@ -100,6 +100,11 @@ public final class QueueSegment {
         return new PageTransfer.Cursor(token, firstOrdinal, inherited);
     }
 
+    /** No message in it has a higher arrival number. */
+    public long lastArrival() {
+        return lastArrival;
+    }
+
     public long source() {
         return source;
     }

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class SegmentOrder {
-    /** The source of the segment that holds messages handed over by other nodes. */
-    private static final long HANDED_OVER = 1;
 
     /** Before all other ranks, including those of segments that are created later. */
     private static final long KEY_RANK = Long.MIN_VALUE;
@@ -39,9 +36,6 @@ public final class SegmentOrder {
     private final List<QueueSegment> shared = new ArrayList<>();
 
     private @Nullable QueueSegment handedOver;
-
-    /** Follows that segment, with local messages that the previous owner did not accept. */
-    private @Nullable QueueSegment refused;
 
     /** Identifies how keys are derived; 0 if there are none. */
     private long rule;
@@ -61,9 +55,7 @@ public final class SegmentOrder {
         this.rule = rule;
         for (QueueSegment segment : queue.segments().subList(0, queue.segments().size() - 1)) {
             shared.add(segment);
-            if (segment.source == HANDED_OVER) {
-                handedOver = segment;
-            } else if (segment.source != rule && segment.source != 0) {
+            if (segment.source != rule && segment.source != 0) {
                 share(segment);
             }
         }
@@ -99,13 +91,13 @@ public final class SegmentOrder {
         byKey.clear();
         for (QueueSegment segment : shared) {
             segment.key = null;
-            if (segment.source != HANDED_OVER && segment.source != 0) {
+            if (segment.source != 0) {
                 share(segment);
             }
         }
     }
 
-    /** Stores a key's segment as the newest shared one. */
+    /** Stores the segment as the newest shared one. */
     private void share(QueueSegment segment) {
         segment.rank = queue.pager.newestFirst();
         queue.source(segment, 0, 0);
@@ -182,11 +174,18 @@ public final class SegmentOrder {
         byKey.put(key, segment);
     }
 
-    /** Begins a segment that is read before all others. */
-    public QueueSegment createFirst() {
+    /** Begins a segment that follows those with lower arrival numbers, and precedes the others. */
+    public QueueSegment createBefore(long arrival) {
         dissolve();
-        shared.addFirst(queue.addSegment(queue.pager.newestFirst(), 0, 0));
-        return shared.getFirst();
+        int position = 0;
+        for (int i = 0; i < shared.size(); i++) {
+            QueueSegment each = shared.get(i);
+            position = !each.isEmpty() && each.firstArrival < arrival ? i + 1 : position;
+        }
+        QueueSegment segment = queue.addSegment(queue.pager.newestFirst(), 0, 0);
+        shared.subList(0, position).reversed().forEach(this::share);
+        shared.add(position, segment);
+        return segment;
     }
 
     /**
@@ -194,7 +193,7 @@ public final class SegmentOrder {
      * them.
      */
     public QueueSegment addOlder(List<SegmentRecord> records) {
-        QueueSegment last = createFirst();
+        QueueSegment last = createBefore(Long.MIN_VALUE);
         for (SegmentRecord each :
                 records.stream()
                         .sorted(Comparator.comparingLong(SegmentRecord::rank).reversed())
@@ -214,28 +213,25 @@ public final class SegmentOrder {
         return last;
     }
 
-    /** Null until {@link #createHandedOver}. */
+    /** Null unless a hand-over is being paged. */
     public @Nullable QueueSegment handedOver() {
         return handedOver;
     }
 
-    /** Begins the segment for handed-over messages, which stays even when it is empty. */
-    public QueueSegment createHandedOver() {
-        QueueSegment segment = createFirst();
-        queue.source(segment, HANDED_OVER, 0);
+    /** Like {@link #createBefore}, for handed-over messages. It stays even when it is empty. */
+    public QueueSegment beginHandOver(long before) {
+        endHandOver();
+        QueueSegment segment = createBefore(before);
         handedOver = segment;
         return segment;
     }
 
-    /** The segment that directly follows the handed-over messages; created if necessary. */
-    public QueueSegment afterHandedOver() {
-        if (refused == null || refused.removed) {
-            QueueSegment before = Objects.requireNonNull(handedOver);
-            // Of two segments with the same rank, the older is restored first.
-            refused = queue.addSegment(before.rank, 0, 0);
-            shared.add(shared.indexOf(before) + 1, refused);
+    public void endHandOver() {
+        QueueSegment ended = handedOver;
+        handedOver = null;
+        if (ended != null) {
+            removeIfDrained(ended);
         }
-        return refused;
     }
 
     /** Deletes the segment if it is empty and nothing more is appended to it. */

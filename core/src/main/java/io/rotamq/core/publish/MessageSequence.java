@@ -35,6 +35,11 @@ public final class MessageSequence {
         return lastArrival;
     }
 
+    /** Exceeds the arrival numbers that other shards give out in the same millisecond. */
+    public static long endOfMillisecond(long arrival) {
+        return ((arrival >> COUNTER_BITS) + 1) << COUNTER_BITS;
+    }
+
     /** 0 on a standalone node. */
     public long nextIdentity(int qos) {
         return identities == null ? 0 : identities.next(shard, qos);

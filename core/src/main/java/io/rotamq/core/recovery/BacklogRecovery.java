@@ -4,6 +4,7 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.ForwardKey;
+import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SegmentRecord;
@@ -134,13 +135,34 @@ public final class BacklogRecovery {
         }
     }
 
+    /** Call after the backlogs were read. Without one, a group's record has no meaning. */
+    void restoreOwnership(byte[] key, byte[] value, Batch repairs) {
+        KeyQueueRecord record = KeyQueueRecord.read(key, value);
+        if (record == null) {
+            return;
+        }
+        SubscriptionFilter filter =
+                Objects.requireNonNull(SubscriptionFilter.parse(record.group()));
+        if (cluster != null
+                && (backlogs.containsKey(group(filter))
+                        || unplacedGroups().contains(record.group()))) {
+            cluster.replicated().recovered().restore(record);
+        } else {
+            KeyQueueRecord.delete(repairs, record.group());
+        }
+    }
+
+    private Set<String> unplacedGroups() {
+        Set<String> groups = new HashSet<>();
+        orphans.forEach(orphan -> groups.add(orphan.group().toString()));
+        paged.keySet().forEach(group -> groups.add(group.toString()));
+        inDoubt.forEach(key -> groups.add(key.group()));
+        return groups;
+    }
+
     private void reportRecovering() {
-        if (cluster != null && cluster.settings().replicated()) {
-            Set<String> groups = new HashSet<>();
-            orphans.forEach(orphan -> groups.add(orphan.group().toString()));
-            paged.keySet().forEach(group -> groups.add(group.toString()));
-            inDoubt.forEach(key -> groups.add(key.group()));
-            cluster.replicated().recovering(groups);
+        if (cluster != null) {
+            cluster.replicated().recovering(unplacedGroups());
         }
     }
 

@@ -87,6 +87,7 @@ public final class Recovery {
                 progress);
         pages.restore(sessions, backlogs, repairs);
         store.forEach(Kind.DELIVERY, sessions::delivery, progress);
+        store.forEach(Kind.META, (key, value) -> backlogs.restoreOwnership(key, value, repairs));
         Receipts receipts = backlogs.receipts();
         if (receipts != null) {
             store.forEach(

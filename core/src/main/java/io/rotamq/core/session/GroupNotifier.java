@@ -142,12 +142,13 @@ final class GroupNotifier {
 
     /**
      * The groups that must get this session's messages back before they dispatch to a successor.
+     * Key locks would do, but a change of strategy may void them while the messages are returning.
      */
     List<Group> orderedGroups() {
         List<Group> groups = new ArrayList<>(0);
         forEach(
                 member -> {
-                    if (member.group().ordersAcrossMembers()) {
+                    if (member.group().hasAffinity()) {
                         groups.add(member.group());
                     }
                 });

@@ -72,8 +72,7 @@ public final class SubscriptionEditor {
             outbox.stopReplay(filter);
         } else {
             Group group = member.group();
-            DispatchFence fence =
-                    outbox.fence(group.ordersAcrossMembers() ? List.of(group) : List.of());
+            DispatchFence fence = outbox.fence(group.hasAffinity() ? List.of(group) : List.of());
             state.execute(result);
             outbox.unfinished().returnUnsubscribed(member);
             fence.lift();

@@ -60,8 +60,7 @@ final class Backlog {
     /** Whether the owner shard lists the group among those with a backlog. */
     boolean listed;
 
-    /** Whether a previous owner of the key queues may still send older messages. */
-    boolean awaitsHandOver;
+    HandOverStage handOver = HandOverStage.NONE;
 
     /** The messages behind those here; null unless the backlog pages. */
     @Nullable BacklogPages pages;
@@ -168,22 +167,14 @@ final class Backlog {
     }
 
     /**
-     * Removes the matching entries that were never dispatched, and returns them in order of
-     * arrival.
+     * Removes the matching entries that no member has had, and returns them in order of arrival.
      */
-    List<BacklogEntry> removeFresh(Predicate<BacklogEntry> which) {
-        return remove(false, which);
-    }
-
-    /** The same among the entries that were returned. */
-    List<BacklogEntry> removeReturned(Predicate<BacklogEntry> which) {
-        return remove(true, which);
-    }
-
-    private List<BacklogEntry> remove(boolean returned, Predicate<BacklogEntry> which) {
+    List<BacklogEntry> removeUndispatched(Predicate<BacklogEntry> which) {
+        Predicate<BacklogEntry> matches =
+                entry -> entry.keyLock() == null && entry.offer() == null && which.test(entry);
         List<BacklogEntry> all = new ArrayList<>();
         for (BacklogQueue queue : all()) {
-            List<BacklogEntry> taken = queue.isQos0() ? List.of() : queue.remove(returned, which);
+            List<BacklogEntry> taken = queue.isQos0() ? List.of() : queue.removeAll(matches);
             removed(queue, taken.size());
             all.addAll(taken);
         }

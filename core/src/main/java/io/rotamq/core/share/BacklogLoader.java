@@ -44,6 +44,7 @@ final class BacklogLoader {
     private final PagedQueue<BacklogEntry> paged;
     private final PagedPublishers publishers;
     private GroupPolicy policy;
+    private HandOverStage stage;
 
     /** The roster by which the segments of members were last checked. */
     private @Nullable Roster roster;
@@ -58,17 +59,21 @@ final class BacklogLoader {
         this.budget = pager.budget();
         this.paged = pages.paged;
         this.policy = backlog.policy();
+        this.stage = backlog.handOver;
         this.publishers = new PagedPublishers(budget.memoryLimit());
         publishers.follow(policy.settings().choice().strategy());
-        this.order = new SegmentOrder(paged, keyRule(policy));
+        this.order = new SegmentOrder(paged, keyRule());
     }
 
-    private static long keyRule(GroupPolicy policy) {
+    private long keyRule() {
         GroupSettings.Choice choice = policy.settings().choice();
         boolean oneQueue =
                 choice.strategy() == StrategyName.FAILOVER
                         || choice.strategy() == StrategyName.EXCLUSIVE;
-        if (oneQueue || !policy.strategy().hasAffinity() || policy.keyOwner() != null) {
+        if (oneQueue
+                || !policy.strategy().hasAffinity()
+                || policy.keyOwner() != null
+                || stage == HandOverStage.MERGING) {
             return 0;
         }
         return 1L << Integer.SIZE
@@ -78,11 +83,14 @@ final class BacklogLoader {
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
     void followPolicy() {
         Roster members = group.roster();
-        if (policy != owner.currentBacklog(group).policy() || roster != members) {
+        if (policy != owner.currentBacklog(group).policy()
+                || roster != members
+                || stage != backlog.handOver) {
+            stage = backlog.handOver;
             policy = backlog.policy();
             roster = members;
             publishers.follow(policy.settings().choice().strategy());
-            order.follow(keyRule(policy), policy.strategy().owners(members));
+            order.follow(keyRule(), policy.strategy().owners(members));
         }
     }
 
@@ -94,7 +102,7 @@ final class BacklogLoader {
     /** Requests the next messages of mixed keys, if the window wants them. */
     void refill() {
         List.copyOf(order.ofOwners()).forEach(this::request);
-        request(order.next(backlog.awaitsHandOver));
+        request(order.next(pages.takeover.awaitsMore()));
     }
 
     /** The same for the keys that have segments of their own. */
@@ -193,7 +201,7 @@ final class BacklogLoader {
     void read(QueueSegment segment, List<PageRecord> page) {
         followPolicy();
         order.firstKey(segment, policy.queueKey(pager.message(page.getFirst())));
-        if (segment.key() == null && !segment.equals(order.next(backlog.awaitsHandOver))) {
+        if (segment.key() == null && !segment.equals(order.next(pages.takeover.awaitsMore()))) {
             return;
         }
         boolean full = !hasRoom(2);

@@ -13,6 +13,7 @@ import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,9 +75,25 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     }
 
     /** Whether a stored entry follows the pages. This must also hold for a recovered one. */
-    static boolean isBehind(BacklogEntry entry, long boundary) {
+    private static boolean isBehind(BacklogEntry entry, long boundary) {
         MessageRef ref = entry.ref();
-        return ref != null && !ref.stored().wasPaged() && ref.stored().id() > boundary;
+        return ref != null && isNew(entry) && ref.stored().id() > boundary;
+    }
+
+    /** Whether it was neither handed over nor loaded from a page. */
+    private static boolean isNew(BacklogEntry entry) {
+        MessageRef ref = entry.ref();
+        return entry.message().arrival() >= 0 && (ref == null || !ref.stored().wasPaged());
+    }
+
+    /** Tests whether an entry follows recovered segments. No new one precedes a hand-over. */
+    static Predicate<BacklogEntry> follows(List<SegmentRecord> segments) {
+        long boundary = segments.stream().mapToLong(SegmentRecord::boundary).max().orElseThrow();
+        boolean handedOver =
+                segments.stream()
+                        .map(SegmentRecord::extent)
+                        .anyMatch(extent -> extent.messages() > 0 && extent.lastArrival() < 0);
+        return handedOver ? BacklogPages::isNew : entry -> isBehind(entry, boundary);
     }
 
     /** Appends a new message to the tail; false if it belongs in the window. */
@@ -89,10 +106,14 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         if (!hadUnordered && !behind) {
             return false;
         }
+        addLast(entry);
+        return true;
+    }
+
+    void addLast(BacklogEntry entry) {
         paged.tail().add(entry);
         tailCost += BacklogEntry.cost(entry.message());
         updateLimit(entry.message().size());
-        return true;
     }
 
     /** Puts a message back at the start of the tail. */

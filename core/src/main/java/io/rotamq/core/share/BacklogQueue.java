@@ -126,6 +126,12 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
                         : returned;
         returned = queued;
         queued.add(entry);
+        // Handed-over messages that were loaded or recovered may be older than this one.
+        long limit =
+                entry.keyLock() == null ? Math.min(0, entry.message().arrival()) : Long.MIN_VALUE;
+        while (fresh != null && !fresh.isEmpty() && fresh.element().message().arrival() < limit) {
+            queued.add(fresh.remove());
+        }
     }
 
     @Nullable BacklogEntry peek() {
@@ -167,13 +173,6 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
         take(returned, matches, removed);
         removed.sort(BY_ARRIVAL);
         take(fresh, matches, removed);
-        return removed;
-    }
-
-    /** The same among either the returned entries or the others, in no particular order. */
-    List<BacklogEntry> remove(boolean ofReturned, Predicate<BacklogEntry> matches) {
-        List<BacklogEntry> removed = new ArrayList<>(0);
-        take(ofReturned ? returned : fresh, matches, removed);
         return removed;
     }
 

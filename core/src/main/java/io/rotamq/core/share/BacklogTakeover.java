@@ -3,16 +3,22 @@ package io.rotamq.core.share;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SegmentOrder;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Pages the backlog that another node hands over, ahead of the messages that were published here.
- * Owned by the group's owner shard.
+ * Pages the backlog that another node hands over, at its place among the local messages. Owned by
+ * the group's owner shard.
  */
 final class BacklogTakeover {
     private final BacklogPages pages;
     private final Backlog backlog;
     private final SegmentOrder order;
+
+    /** The arrival number that the segment for handed-over messages precedes. */
+    private long limit;
 
     BacklogTakeover(BacklogPages pages, Backlog backlog) {
         this.pages = pages;
@@ -27,50 +33,50 @@ final class BacklogTakeover {
 
     /** Whether more will be handed over, so that messages published here stay on disk. */
     boolean awaitsMore() {
-        return backlog.awaitsHandOver && isActive();
+        return backlog.handOver != HandOverStage.NONE && isActive();
     }
 
     /**
-     * Pages a returned message behind those that are being handed over, if it was published here
-     * and the previous owner did not accept it; otherwise false.
+     * Pages a message behind all with arrival numbers below {@code before}, and ahead of the rest.
      */
-    boolean deferRefused(BacklogEntry entry) {
-        boolean defers = awaitsMore() && wasRefused(entry);
-        if (defers) {
-            pages.writeAll(List.of(entry), order.afterHandedOver());
-        }
-        return defers;
-    }
-
-    private boolean wasRefused(BacklogEntry entry) {
-        return entry.message().arrival() >= 0
-                && entry.keyLock() == null
-                && entry.offer() == null
-                && isCommitted(entry);
-    }
-
-    /** Pages a message that another node hands over, ahead of all that were published here. */
-    void add(BacklogEntry entry) {
+    void add(BacklogEntry entry, long before) {
         pages.loader.followPolicy();
         QueueSegment segment = order.handedOver();
-        if (segment == null) {
-            List<BacklogEntry> local = backlog.removeFresh(each -> each.message().arrival() >= 0);
-            List<BacklogEntry> committed = local.stream().takeWhile(this::isCommitted).toList();
-            if (!committed.isEmpty()) {
-                pages.writeAll(committed, order.createFirst());
-            }
-            local.subList(committed.size(), local.size()).reversed().forEach(pages::addFirst);
-            segment = order.createHandedOver();
-            if (backlog.awaitsHandOver) {
-                backlog.removeReturned(this::wasRefused).forEach(this::deferRefused);
-            }
+        if (segment == null || before != limit) {
+            pageWindowFrom(before);
+            segment = order.beginHandOver(before);
+            limit = before;
         }
         pages.writeAll(List.of(entry), segment);
         pages.updateLimit(entry.message().size());
     }
 
+    /**
+     * Moves the undispatched messages from that arrival number on out of the window. Each
+     * generation gets a segment of its own, since another node may have one that belongs between
+     * them.
+     */
+    void pageWindowFrom(long arrival) {
+        Map<Long, List<BacklogEntry>> lastToFirst = new TreeMap<>();
+        List<BacklogEntry> uncommitted = new ArrayList<>();
+        for (BacklogEntry entry :
+                backlog.removeUndispatched(each -> each.message().arrival() >= arrival)) {
+            long generation = Generations.of(entry.message().arrival());
+            (isCommitted(entry)
+                            ? lastToFirst.computeIfAbsent(generation, _ -> new ArrayList<>())
+                            : uncommitted)
+                    .add(entry);
+        }
+        lastToFirst.values().forEach(part -> pages.writeAll(part, order.createBefore(arrival)));
+        uncommitted.reversed().forEach(pages::addFirst);
+    }
+
+    /** A handed-over message was stored by this shard, so its page cannot be committed first. */
     private boolean isCommitted(BacklogEntry entry) {
         StoredMessage stored = pages.stored(entry);
-        return stored == null || stored.isConfirmed() || stored.wasPaged();
+        return stored == null
+                || stored.isConfirmed()
+                || stored.wasPaged()
+                || entry.message().arrival() < 0;
     }
 }

@@ -2,8 +2,12 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Message;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * Key locks that span nodes. The node that owns a group's key queues tracks the locks of deliveries
@@ -136,15 +140,35 @@ public final class ClusterKeyLocks {
         return hasOlder(group, Long.MIN_VALUE + 1);
     }
 
-    /**
-     * Tells whether a previous owner may still send queued messages. While they are being paged, no
-     * newer message is loaded.
-     */
-    public void awaitHandOver(Group group, boolean awaits) {
-        group.backlog.awaitsHandOver = awaits;
-        if (group.backlog.pages != null) {
-            group.backlog.pages.schedule();
+    /** Tells whether other nodes may still send older messages, which none here may overtake. */
+    public void handOver(Group group, HandOverStage stage) {
+        group.backlog.handOver = stage;
+        BacklogPages pages = group.backlog.pages;
+        if (pages != null) {
+            if (stage != HandOverStage.DISPATCHING) {
+                pages.loader.order.endHandOver();
+            }
+            pages.schedule();
         }
+    }
+
+    /** By {@linkplain Generations generation}, the highest arrival number in the backlog. */
+    public Map<Long, Long> generations(Group group) {
+        Map<Long, Long> latest = new HashMap<>();
+        LongConsumer note = arrival -> latest.merge(Generations.of(arrival), arrival, Math::max);
+        for (BacklogQueue queue : group.backlog.all()) {
+            Stream.concat(queue.returned().stream(), queue.fresh().stream())
+                    .filter(entry -> entry.keyLock() == null)
+                    .forEach(entry -> note.accept(entry.message().arrival()));
+        }
+        BacklogPages pages = group.backlog.pages;
+        if (pages != null) {
+            pages.paged.segments().stream()
+                    .filter(segment -> !segment.isEmpty())
+                    .forEach(segment -> note.accept(segment.lastArrival()));
+        }
+        latest.keySet().removeAll(Set.of(Generations.NONE, Generations.RETURNED));
+        return latest;
     }
 
     /** Whether handed-over messages are being paged, so that only they can be dispatched. */

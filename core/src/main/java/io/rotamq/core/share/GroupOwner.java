@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -137,15 +138,15 @@ public final class GroupOwner {
     /**
      * Like {@link #requeue}, for a queued message of another node, which may have more than fit in
      * memory.
+     *
+     * @param before it follows the messages with lower arrival numbers, and precedes the others
      */
-    public void takeOver(Group group, BacklogEntry entry) {
-        BacklogPages pages = currentBacklog(group).pages;
+    public void takeOver(Group group, BacklogEntry entry, long before) {
         boolean paged =
-                (pages != null && pages.takeover.isActive())
-                        || (entry.ref() != null && mustPage(group));
+                currentBacklog(group).pages != null || (entry.ref() != null && mustPage(group));
         if (paged && !group.hasEnded()) {
             meter.count(Counter.SHARED_REDISPATCHED);
-            pagesOf(group).takeover.add(entry);
+            pagesOf(group).takeover.add(entry, before);
             afterGrowth(group);
         } else {
             requeue(group, List.of(entry));
@@ -160,12 +161,9 @@ public final class GroupOwner {
      */
     public List<BacklogEntry> restorePages(
             Group group, List<SegmentRecord> segments, List<BacklogEntry> entries) {
-        long boundary = segments.stream().mapToLong(SegmentRecord::boundary).max().orElseThrow();
+        Predicate<BacklogEntry> follows = BacklogPages.follows(segments);
         Map<Boolean, List<BacklogEntry>> parts =
-                entries.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        entry -> BacklogPages.isBehind(entry, boundary)));
+                entries.stream().collect(Collectors.partitioningBy(follows));
         List<BacklogEntry> tail = parts.getOrDefault(true, List.of());
         Backlog backlog = currentBacklog(group);
         if (backlog.pages == null) {
@@ -173,12 +171,12 @@ public final class GroupOwner {
                     new BacklogPages(this, group, Objects.requireNonNull(store), segments);
             backlog.pages = pages;
             parts.getOrDefault(false, List.of()).forEach(pages.loader::notePublisher);
-            tail.forEach(pages::add);
+            tail.forEach(pages::addLast);
             // In a cluster, messages may have been published before the group's segments were
             // placed.
-            backlog.removeFresh(entry -> BacklogPages.isBehind(entry, boundary))
-                    .forEach(pages::add);
+            backlog.removeUndispatched(follows).forEach(pages::addLast);
         } else {
+            backlog.pages.takeover.pageWindowFrom(0);
             backlog.pages.addOlder(segments, tail);
         }
         list(group);
@@ -216,9 +214,7 @@ public final class GroupOwner {
                 list(group);
                 continue;
             }
-            if (backlog.pages != null && backlog.pages.takeover.deferRefused(entry)) {
-                continue;
-            }
+
             backlog.returned(entry);
             if (entry.isOpen()) {
                 BacklogQueue queue = backlog.queueOf(entry.message());

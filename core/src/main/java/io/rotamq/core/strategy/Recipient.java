@@ -92,4 +92,10 @@ public interface Recipient {
             return true;
         }
     }
+
+    /** Whether messages that were sent to it on another node are unanswered; any thread. */
+    @Internal
+    default boolean awaitsAnswers() {
+        return false;
+    }
 }

@@ -176,8 +176,7 @@ class PagingSimulationTest {
             } else if (choice >= 990 && choice < 993) {
                 takeOver(clients.get(random.nextInt(3)));
             } else if (choice >= 993 && choice < 995) {
-                // A message on its way back to a group that leaves key_shared may be overtaken.
-                broker.work();
+
                 GroupSettings next = anyRule();
                 broker.node().regroup((_, _) -> next);
             } else if (choice >= 995 && choice < 997) {

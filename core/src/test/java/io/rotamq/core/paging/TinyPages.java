@@ -4,11 +4,14 @@ import io.rotamq.core.port.CoreSettings;
 
 /** Settings under which a simulated queue pages from its third or fourth message on. */
 public final class TinyPages {
+    /** Pages too, since it shows a rare sequence only then. */
+    public static final long ODD_PAGING_SEED = 1_533;
+
     private TinyPages() {}
 
     /** Every second seed pages; with {@code -Dsim.paging=true}, all do. */
     public static CoreSettings.Paging of(long seed) {
-        if (seed % 2 != 0 && !Boolean.getBoolean("sim.paging")) {
+        if (seed % 2 != 0 && seed != ODD_PAGING_SEED && !Boolean.getBoolean("sim.paging")) {
             return CoreSettings.Paging.OFF;
         }
         int pageBytes = seed % 3 == 0 ? 100 : 500;

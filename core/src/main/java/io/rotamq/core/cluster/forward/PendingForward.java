@@ -5,7 +5,6 @@ import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.link.Frame;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
@@ -104,11 +103,9 @@ abstract sealed class PendingForward {
             return lock != null && !session.isKeyQueues();
         }
 
-        /** Whether the message comes from this node's key queues. */
-        boolean isFromKeyQueue() {
-            return lock != null
-                    || (session.isKeyQueues()
-                            && session.seniority(message, null) != Frame.Lane.NEW);
+        /** Whether the message comes from this node's key queues, which end at that arrival. */
+        boolean isFromKeyQueue(long end) {
+            return lock != null || (session.isKeyQueues() && message.arrival() < end);
         }
 
         /** Whether it must be resent to the same process before anyone else may get it. */

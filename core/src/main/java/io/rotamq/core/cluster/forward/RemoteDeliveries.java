@@ -269,9 +269,9 @@ public final class RemoteDeliveries {
         ordering.halt(group);
     }
 
-    /** Whether a message from the group's per-key queues is unanswered. */
-    public boolean hasKeyQueueMessages(Group group) {
-        return inFlight(group).anyMatch(ToMember::isFromKeyQueue);
+    /** Whether a message from the group's key queues, which end at that arrival, is unanswered. */
+    public boolean hasKeyQueueMessages(Group group, long end) {
+        return inFlight(group).anyMatch(each -> each.isFromKeyQueue(end));
     }
 
     /** Whether a message of the group that locks its key is unanswered. */

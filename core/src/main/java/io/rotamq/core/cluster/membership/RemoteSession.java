@@ -13,6 +13,7 @@ import io.rotamq.core.strategy.Recipient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,7 @@ public final class RemoteSession implements Recipient {
     private final Map<Long, Long> fences = new HashMap<>(0);
 
     private @Nullable Member member;
-    private volatile long ownedUntil;
+    private ToLongFunction<Message> seniority = _ -> Frame.Lane.NEW;
 
     RemoteSession(Peer peer, String clientId, long joined, MemberRecord record) {
         this.peer = peer;
@@ -96,9 +97,13 @@ public final class RemoteSession implements Recipient {
     /**
      * A proxy for the key queues of a group that another node owns. They accept messages and grant
      * credit as a member does.
+     *
+     * @param seniority of a message that was never dispatched; called on the group's owner shard
      */
-    public static RemoteSession ofKeyQueues(Peer owner, Group group) {
+    public static RemoteSession ofKeyQueues(
+            Peer owner, Group group, ToLongFunction<Message> seniority) {
         RemoteSession queues = new RemoteSession(owner, KEY_QUEUES, 0, KEY_QUEUE_RECORD);
+        queues.seniority = seniority;
         queues.member(new Member(group, queues, Grant.of(2, false, false, 0, 0)));
         queues.syncWindow();
         return queues;
@@ -109,22 +114,12 @@ public final class RemoteSession implements Recipient {
     }
 
     /**
-     * Messages that arrived before this number were in the key queues while this node owned them.
-     */
-    public void ownedUntil(long arrival) {
-        ownedUntil = arrival;
-    }
-
-    /**
      * The message's {@linkplain Frame.Lane#seniority priority} in the owner's key queue.
      *
      * @param lock the key lock of its unfinished delivery, if it had one
      */
     public long seniority(Message message, @Nullable KeyLock lock) {
-        return lock != null
-                ? Frame.Lane.RETURNED
-                : Math.clamp(
-                        ownedUntil - message.arrival(), Frame.Lane.NEW, Frame.Lane.RETURNED - 1);
+        return lock != null ? Frame.Lane.RETURNED : seniority.applyAsLong(message);
     }
 
     /** Sets the member, before other threads can see this session. */
@@ -203,6 +198,11 @@ public final class RemoteSession implements Recipient {
     @Override
     public boolean isPersistent() {
         return record.persistent() && peer.isReachable() && !reportedOffline && !paused;
+    }
+
+    @Override
+    public synchronized boolean awaitsAnswers() {
+        return !fences.isEmpty() || (open && granted - window.free() - answered > 0);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.strategy.Message;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,9 +89,13 @@ public final class BacklogHandover {
                 : successors.get((position + 1) % successors.size());
     }
 
+    private static long seniority(Message message) {
+        return Math.min(Frame.Lane.RETURNED / 2 - message.arrival(), Frame.Lane.RETURNED - 1);
+    }
+
     private void redirect(Group group, Peer successor) {
-        RemoteSession target = RemoteSession.ofKeyQueues(successor, group);
-        target.ownedUntil(Frame.Lane.RETURNED / 2);
+        RemoteSession target =
+                RemoteSession.ofKeyQueues(successor, group, BacklogHandover::seniority);
         successor.keyQueues().put(group.toString(), target);
         group.handOverTo(target.member());
         shard.resumeDispatch(group);

@@ -8,12 +8,18 @@ import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.share.ClusterKeyLocks;
+import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the queries of the node that owns a group's key queues. Owned by the group's owner shard.
+ * Reports key locks, and their ends, to the node that owns a group's key queues. Owned by the
+ * group's owner shard.
  *
  * <p>An early report ends with an empty frame that is not the last. An owner of an earlier release
  * takes that for a part of the final report, and goes on waiting.
@@ -27,7 +33,18 @@ final class KeyLockReporter {
     private final Link link;
     private final RemoteDeliveries deliveries;
 
-    KeyLockReporter(LocalShard shard, LocalNode node, Link link, RemoteDeliveries deliveries) {
+    private final Function<String, @Nullable String> remoteOwners;
+
+    /** Unlock frames that the link had no room for. */
+    private final Deque<Frame.Over> unsentUnlocks = new ArrayDeque<>(0);
+
+    KeyLockReporter(
+            LocalShard shard,
+            LocalNode node,
+            Link link,
+            RemoteDeliveries deliveries,
+            Function<String, @Nullable String> remoteOwners) {
+        this.remoteOwners = remoteOwners;
         this.shard = shard;
         this.node = node;
         this.link = link;
@@ -38,13 +55,35 @@ final class KeyLockReporter {
         return shard.groups().keyLocks();
     }
 
+    void sendUnlock(Group group, long message) {
+        unsentUnlocks.add(new Frame.Over(group.toString(), message));
+        sendUnlocks();
+    }
+
+    void sendUnlocks() {
+        while (!unsentUnlocks.isEmpty()) {
+            Frame.Over next = unsentUnlocks.element();
+            String owner = remoteOwners.apply(next.group());
+            if (owner != null && link.send(owner, next) == Link.Sent.FULL) {
+                return;
+            }
+            // If the link is down, the owner's next query finds the unlocked key.
+            unsentUnlocks.remove();
+        }
+    }
+
     /**
-     * Answers the owner's query once the local queues are handed over and every delivery dispatched
-     * from them is answered. A barrier through all shards comes first, so that their pending work
-     * is included in the report.
+     * Answers the owner's query, if there is one, once the local queues are handed over and every
+     * delivery dispatched from them is answered. A barrier through all shards comes first, so that
+     * their pending work is included in the report.
      */
     void answer(OwnershipState state) {
-        if (!state.answering && (canReportEarly(state) || isHandedOver(state))) {
+        if (state.remoteOwner != null && state.queued.isHeld() && hasSentAll(state)) {
+            state.queued.release(() -> answer(state));
+        }
+        if (state.requester != null
+                && !state.answering
+                && (canReportEarly(state) || isHandedOver(state))) {
             state.answering = true;
             node.afterAllShards(shard.index(), () -> afterBarrier(state));
         }
@@ -63,8 +102,12 @@ final class KeyLockReporter {
     }
 
     private boolean isHandedOver(OwnershipState state) {
-        return !locks().hasOlder(state.group, state.ownedUntil)
-                && !deliveries.hasKeyQueueMessages(state.group);
+        return state.queued.isReleased() && hasSentAll(state);
+    }
+
+    private boolean hasSentAll(OwnershipState state) {
+        return !locks().hasOlder(state.group, state.queued.end())
+                && !deliveries.hasKeyQueueMessages(state.group, state.queued.end());
     }
 
     /** A message that was dispatched before could follow its successors, so none may be left. */

@@ -13,15 +13,14 @@ import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.ClusterKeyLocks;
+import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
-import java.util.ArrayDeque;
+import io.rotamq.core.share.HandOverStage;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A new owner queries all other nodes, and dispatches nothing until they have answered. A
  * queried node sends its messages to the new owner, refuses deliveries from the previous owner,
  * hands over its own queued messages, and then reports the keys that its members have locked. So no
- * key is dispatched twice or out of order while nodes join and leave gracefully. If an owner
- * crashes, the other nodes still report their locks; its queued messages remain on its disk.
+ * key is dispatched twice or out of order. The owner may change again at any moment, since {@link
+ * BacklogMerge} puts the parts of a backlog together. If an owner crashes, the other nodes still
+ * report their locks; its queued messages remain on its disk.
  *
  * <p>A paged backlog takes long to move, so its node reports the locks early as well. If no other
  * node is awaited, the new owner then dispatches those messages as they arrive, but no newer ones.
@@ -52,47 +52,35 @@ public final class KeyQueueOwnership {
 
     private static final long VERIFY_SOON_MILLIS = 1_000;
 
-    /**
-     * Greater than every arrival number, and constant, so that a second adopter keeps the order.
-     */
-    private static final long ALL_ARRIVALS = 1L << 58;
-
     private final LocalShard shard;
 
     private final Membership membership;
-    private final Predicate<String> isRecovering;
+    private final RecoveredGroups recovered;
     private final Link link;
     private final RemoteDeliveries deliveries;
     private final KeyQueueReceiver receiver;
     private final KeyLockReporter reporter;
     private final Map<Group, OwnershipState> states = new LinkedHashMap<>();
 
-    /** Unlock frames that the link had no room for. */
-    private final Deque<Frame.Over> unsentUnlocks = new ArrayDeque<>(0);
-
     private List<String> nodes = List.of();
     private long rounds;
 
-    /**
-     * @param isRecovering tests whether a group still has recovered messages to load. Its ownership
-     *     is not decided until they are in its backlog.
-     */
     public KeyQueueOwnership(
             LocalShard shard,
             LocalNode node,
             Membership membership,
             Link link,
-            Predicate<String> isRecovering,
+            RecoveredGroups recovered,
             RemoteDeliveries deliveries,
             ForwardReceiver receiver) {
         this.shard = shard;
 
         this.membership = membership;
-        this.isRecovering = isRecovering;
+        this.recovered = recovered;
         this.link = link;
         this.deliveries = deliveries;
-        this.receiver = new KeyQueueReceiver(shard, link, receiver);
-        this.reporter = new KeyLockReporter(shard, node, link, deliveries);
+        this.receiver = new KeyQueueReceiver(shard, link, receiver, deliveries);
+        this.reporter = new KeyLockReporter(shard, node, link, deliveries, this::remoteOwnerOf);
     }
 
     private ClusterKeyLocks locks() {
@@ -112,16 +100,24 @@ public final class KeyQueueOwnership {
         return candidates.isEmpty() ? membership.self() : RendezvousHash.owner(group, candidates);
     }
 
+    private @Nullable String remoteOwnerOf(String group) {
+        String owner = ownerOf(group);
+        return owner == null || isSelf(owner) ? null : owner;
+    }
+
     /** Starts managing a group that needs key queues. It is paused until its owner is known. */
     public void manage(Group group) {
         OwnershipState known = states.get(group);
         if (known == null) {
-            states.put(group, new OwnershipState(group));
+            QueuedMessages queued =
+                    new QueuedMessages(shard, group, recovered.takeGeneration(group));
+            states.put(group, new OwnershipState(group, queued));
+            locks().handOver(group, HandOverStage.MERGING);
         } else if (known.paused) {
             shard.groups().resumeDispatch(group); // it was paused twice
         } else {
             known.paused = true;
-            known.isOwner = false;
+            resign(known);
         }
         assign(states.get(group));
     }
@@ -133,7 +129,10 @@ public final class KeyQueueOwnership {
     public void reassignAll(boolean reacquire) {
         nodes = membership.stayingNodes();
         for (OwnershipState state : new ArrayList<>(states.values())) {
-            state.isOwner &= !reacquire;
+            if (reacquire && state.isOwner) {
+                resign(state);
+                pause(state);
+            }
             assign(state);
             state.nextVerification = 0;
         }
@@ -150,7 +149,7 @@ public final class KeyQueueOwnership {
             return;
         }
         String owner = ownerOf(group.toString());
-        if (owner == null || isRecovering.test(group.toString())) {
+        if (owner == null || recovered.isRecovering(group.toString())) {
             return;
         }
         if (isSelf(owner)) {
@@ -163,6 +162,7 @@ public final class KeyQueueOwnership {
 
     private void forget(OwnershipState state) {
         states.remove(state.group);
+        state.queued.release(() -> {});
         endHandOver(state);
         detachFromOwner(state);
         resume(state);
@@ -170,7 +170,20 @@ public final class KeyQueueOwnership {
 
     private void endHandOver(OwnershipState state) {
         state.sender = null;
-        locks().awaitHandOver(state.group, false);
+        locks().handOver(state.group, HandOverStage.NONE);
+    }
+
+    private void resign(OwnershipState state) {
+        state.isOwner = false;
+        state.awaited.clear();
+        state.queued.close();
+    }
+
+    private void pause(OwnershipState state) {
+        if (!state.paused) {
+            state.paused = true;
+            state.group.pauseDispatch();
+        }
     }
 
     /** Stops sending messages to the remote owner. */
@@ -197,16 +210,15 @@ public final class KeyQueueOwnership {
 
     private void becomeOwner(OwnershipState state) {
         if (!state.isOwner) {
-            if (!state.paused) {
-                state.paused = true;
-                state.group.pauseDispatch();
-            }
+            pause(state);
             detachFromOwner(state);
             state.requester = null;
             state.isOwner = true;
             state.group.setKeyOwner(null);
             state.sender = null;
-            locks().awaitHandOver(state.group, true);
+            state.merge = new BacklogMerge();
+            state.queued.acquire();
+            locks().handOver(state.group, HandOverStage.MERGING);
             startQuery(state);
         } else if (state.awaited.removeIf(
                 peer -> !peer.isLive() && !isAlwaysAwaited(peer, state))) {
@@ -262,6 +274,7 @@ public final class KeyQueueOwnership {
         OwnershipState state = states.get(group);
         if (state != null && frame.last() && peer.equals(state.sender)) {
             endHandOver(state);
+            state.queued.open();
         }
         if (state == null || frame.round() != state.round || !state.awaited.contains(peer)) {
             return;
@@ -271,6 +284,8 @@ public final class KeyQueueOwnership {
         }
         if (frame.last()) {
             state.awaited.remove(peer);
+            state.merge.offered(peer, Generations.NONE);
+            receiver.inviteNext(state);
         } else if (frame.held().isEmpty()) {
             state.stillSending.add(peer);
         } else {
@@ -299,6 +314,7 @@ public final class KeyQueueOwnership {
         return state.isUnsettled()
                 && state.awaited.size() == 1
                 && state.stillSending.containsAll(state.awaited)
+                && state.merge.hasOnePart()
                 && locks().isPagingHandOver(state.group);
     }
 
@@ -307,7 +323,12 @@ public final class KeyQueueOwnership {
         state.reportedLocks.keySet().removeAll(state.releasedLocks);
         state.reportedLocks.values().forEach(message -> locks().lockRemotely(state.group, message));
         boolean doubtful = locks().reconcile(state.locksToVerify, state.reportedLocks.keySet());
-        locks().awaitHandOver(state.group, state.sender != null);
+        if (state.sender == null) {
+            endHandOver(state);
+            state.queued.open();
+        } else {
+            locks().handOver(state.group, HandOverStage.DISPATCHING);
+        }
         if (state.paused) {
             doubtful = true;
             resume(state);
@@ -354,17 +375,14 @@ public final class KeyQueueOwnership {
         }
         detachFromOwner(state);
         state.requester = null;
-        if (state.isOwner) {
-            state.isOwner = false;
-            state.awaited.clear();
-            state.ownedUntil = state.isUnsettled() ? state.ownedUntil : shard.nextArrival();
-        }
+        resign(state);
         endHandOver(state);
-        if (hasAdoptedQueues(state.group)) {
-            state.ownedUntil = ALL_ARRIVALS;
+        if (before == null && hasAdoptedQueues(state.group)) {
+            state.queued.assumeWholeIfUnrecorded();
         }
-        RemoteSession remote = RemoteSession.ofKeyQueues(owner, state.group);
-        remote.ownedUntil(state.ownedUntil);
+        RemoteSession remote =
+                RemoteSession.ofKeyQueues(
+                        owner, state.group, message -> state.queued.seniority(message, owner));
         owner.keyQueues().put(state.group.toString(), remote);
         state.remoteOwner = remote;
         state.group.setKeyOwner(remote.member());
@@ -373,7 +391,7 @@ public final class KeyQueueOwnership {
 
     /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
     public void queried(Peer peer, @Nullable Group group, Frame.LanesWanted frame) {
-        if (isRecovering.test(frame.group())) {
+        if (recovered.isRecovering(frame.group())) {
             return;
         }
         OwnershipState state = group == null ? null : states.get(group);
@@ -395,20 +413,7 @@ public final class KeyQueueOwnership {
 
     /** Tells the remote owner that a local delivery has ended and its key is unlocked. */
     public void sendUnlock(Group group, long message) {
-        unsentUnlocks.add(new Frame.Over(group.toString(), message));
-        sendUnlocks();
-    }
-
-    private void sendUnlocks() {
-        while (!unsentUnlocks.isEmpty()) {
-            Frame.Over next = unsentUnlocks.element();
-            String owner = ownerOf(next.group());
-            if (owner != null && !isSelf(owner) && link.send(owner, next) == Link.Sent.FULL) {
-                return;
-            }
-            // If the link is down, the owner's next query finds the unlocked key.
-            unsentUnlocks.remove();
-        }
+        reporter.sendUnlock(group, message);
     }
 
     // ---- periodic work
@@ -425,7 +430,7 @@ public final class KeyQueueOwnership {
         if (!nodes.equals(membership.stayingNodes())) {
             reassignAll(false);
         }
-        sendUnlocks();
+        reporter.sendUnlocks();
         for (OwnershipState state : new ArrayList<>(states.values())) {
             tick(state, now);
         }
@@ -435,16 +440,12 @@ public final class KeyQueueOwnership {
         assert state.isConsistent() : state.group;
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
-        } else if (state.requester != null) {
+        } else if (state.remoteOwner != null) {
             reporter.answer(state);
         } else if (state.isQuerying()) {
             if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS
                     && state.awaited.stream().noneMatch(peer -> isAlwaysAwaited(peer, state))) {
-                shard.meter().count(Counter.CLUSTER_LANES_UNHEARD);
-                state.awaited.clear();
-                state.sender = null;
-                state.locksToVerify = List.of();
-                applyReports(state);
+                giveUpQuery(state);
             } else if (now - state.querySentAt >= RETRY_MILLIS) {
                 sendQuery(state);
             }
@@ -452,6 +453,23 @@ public final class KeyQueueOwnership {
             receiver.sendCreditUpdates(state);
             verifyLocks(state, now);
         }
+    }
+
+    /** A silent peer must not cost the order of a backlog that another is ready to hand over. */
+    private void giveUpQuery(OwnershipState state) {
+        shard.meter().count(Counter.CLUSTER_LANES_UNHEARD);
+        List<Peer> silent =
+                state.awaited.stream().filter(peer -> !state.merge.hasHeardFrom(peer)).toList();
+        silent.forEach(peer -> state.merge.offered(peer, Generations.NONE));
+        if (!silent.isEmpty() && silent.size() < state.awaited.size()) {
+            silent.forEach(state.awaited::remove);
+            state.queryStartedAt = shard.now();
+            return;
+        }
+        state.awaited.clear();
+        state.sender = null;
+        state.locksToVerify = List.of();
+        applyReports(state);
     }
 
     private void verifyLocks(OwnershipState state, long now) {

@@ -2,6 +2,7 @@ package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.ForwardReceiver;
 import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.RemoteDeliveries;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.durable.Journal;
@@ -15,11 +16,14 @@ import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.ClusterKeyLocks;
+import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Adds messages from other nodes to the key queues that one shard owns. Owned by the shard. */
 final class KeyQueueReceiver {
@@ -30,8 +34,23 @@ final class KeyQueueReceiver {
     private final LocalShard shard;
     private final Link link;
     private final ForwardReceiver receiver;
+    private final RemoteDeliveries deliveries;
 
-    KeyQueueReceiver(LocalShard shard, Link link, ForwardReceiver receiver) {
+    /** Where a message joins the backlog. */
+    private enum Place {
+        /** It was in no queue yet. */
+        NEW,
+        /** It was dispatched before, and returns to the head of its queue. */
+        HEAD,
+        /** It is handed over, and precedes what was published here. */
+        MERGED,
+        /** It is handed over by a node that went on as owner after this one had been. */
+        END
+    }
+
+    KeyQueueReceiver(
+            LocalShard shard, Link link, ForwardReceiver receiver, RemoteDeliveries deliveries) {
+        this.deliveries = deliveries;
         this.shard = shard;
         this.link = link;
         this.receiver = receiver;
@@ -50,101 +69,172 @@ final class KeyQueueReceiver {
      * If the local backlog is full, the message stays with the sender.
      */
     void acceptBacklog(Peer peer, Group group, Frame.Lane frame) {
-        if (!group.hasRoomFor(message(frame.message()))) {
+        if (!group.hasRoomFor(message(frame.message())) || !followsAccepted(peer, frame)) {
             refuse(peer, frame);
-        } else {
-            accept(peer, new OwnershipState(group), frame);
+            return;
         }
+        long since = shard.written();
+        BacklogEntry entry = store(peer, group, frame, -frame.seniority());
+        if (entry != null) {
+            shard.groups().takeOver(group, entry, 0);
+            shard.afterCommit(since, new AnswerOnCommit(peer, frame.id(), null));
+        }
+    }
+
+    private static boolean followsAccepted(Peer peer, Frame.Lane frame) {
+        return frame.after() == 0 || peer.duplicates().isAccepted(frame.after());
     }
 
     /** Takes responsibility for the message, and answers once its records are committed. */
     void accept(Peer peer, OwnershipState state, Frame.Lane frame) {
-        Group group = state.group;
-        boolean fresh = frame.seniority() == Frame.Lane.NEW;
-        // New messages wait at their sender during a hand-over: the owner may change again.
-        if ((fresh && state.isUnsettled())
-                || (frame.after() != 0 && !peer.duplicates().isAccepted(frame.after()))) {
+        Place place = followsAccepted(peer, frame) ? placeOf(peer, state, frame) : null;
+        long since = shard.written();
+        BacklogEntry entry = null;
+        if (place == null) {
             refuse(peer, frame);
+        } else if (place == Place.NEW && refuses(state)) {
+            receiver.answer(peer, frame.id(), Verdict.BUSY, 0);
+        } else {
+            entry = store(peer, state.group, frame, arrival(place, state, frame));
+        }
+        if (place == null || entry == null) {
             state.peersWithoutCredit.add(peer);
             return;
         }
-        long arrival = fresh ? shard.nextArrival() : -frame.seniority();
+        if (place != Place.NEW && state.isUnsettled()) {
+            // The time-out restarts as long as the previous owner's messages keep arriving.
+            state.queryStartedAt = shard.now();
+        }
+        queue(place, state, entry);
+        shard.afterCommit(
+                since, new AnswerOnCommit(peer, frame.id(), place == Place.NEW ? state : null));
+    }
+
+    /** Null if the message must wait at its sender. */
+    private @Nullable Place placeOf(Peer peer, OwnershipState state, Frame.Lane frame) {
+        if (frame.seniority() == Frame.Lane.NEW) {
+            return state.isUnsettled() ? null : Place.NEW;
+        }
+        long generation = generation(state, frame);
+        if (generation == Generations.RETURNED
+                || locks().isLocked(state.group, frame.message().identity())) {
+            return Place.HEAD;
+        }
+        if (!state.isUnsettled()) {
+            return Place.END;
+        }
+        if (state.merge.offered(peer, generation)) {
+            inviteNext(state);
+        }
+        if (!state.merge.isNext(peer, state.awaited) || !beginMerge(state)) {
+            return null;
+        }
+        return generation > state.queued.wholeGeneration() ? Place.MERGED : Place.END;
+    }
+
+    /** An earlier release names no generation, and its messages precede those that are here. */
+    private static long generation(OwnershipState state, Frame.Lane frame) {
+        long named = Generations.of(-frame.seniority());
+        return named == Generations.NONE ? state.queued.wholeGeneration() + 1 : named;
+    }
+
+    /** False while messages that this node sent may still return to its backlog. */
+    private boolean beginMerge(OwnershipState state) {
+        if (!state.merge.hasBegun() && !deliveries.hasInFlight(state.group)) {
+            state.merge.begin(locks().generations(state.group), state.queued.wholeGeneration());
+        }
+        return state.merge.hasBegun();
+    }
+
+    /** Sends credit to the refused peer whose messages are next, so that it need not probe. */
+    void inviteNext(OwnershipState state) {
+        sendCredit(state, peer -> state.merge.isNext(peer, state.awaited));
+    }
+
+    private long arrival(Place place, OwnershipState state, Frame.Lane frame) {
+        return switch (place) {
+            case NEW -> shard.nextArrival();
+            case HEAD -> -Frame.Lane.RETURNED;
+            case MERGED -> state.merge.nextArrival(generation(state, frame));
+            case END -> state.queued.append();
+        };
+    }
+
+    /** Stores the message and counts it as pending; null if it was refused for lack of room. */
+    private @Nullable BacklogEntry store(Peer peer, Group group, Frame.Lane frame, long arrival) {
         Message message = receiver.message(frame.message(), arrival);
         boolean stores = message.qos() > 0 && (frame.stored() || group.isDurable());
         if (stores && !shard.canStore()) {
             receiver.answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
-            return;
+            return null;
         }
-        if ((fresh && refuses(state)) || !shard.memory().reserve(BacklogEntry.cost(message))) {
+        if (!shard.memory().reserve(BacklogEntry.cost(message))) {
             receiver.answer(peer, frame.id(), Verdict.BUSY, 0);
-            state.peersWithoutCredit.add(peer);
-            return;
+            return null;
         }
         shard.meter().count(Counter.CLUSTER_ARRIVED);
         shard.meter()
                 .tracer()
                 .hop(TraceEvent.Step.RECEIVE, message, peer.name(), group.toString(), null);
         MessageStore messageStore = shard.messageStore();
-        long since = shard.written();
         MessageRef ref =
                 messageStore == null || !stores ? null : messageStore.storeForGroup(message, group);
         if (frame.stored()) {
             receiver.storeReceipt(peer, frame.id(), message);
         }
         group.addPending(message);
-        if (fresh) {
-            shard.groups().enqueue(group, message, ref);
-            shard.memory().queued();
-        } else {
-            requeue(state, new BacklogEntry(message, null, null, ref), frame.seniority());
-        }
-        shard.afterCommit(since, new AnswerOnCommit(peer, state, frame.id(), fresh));
+        return new BacklogEntry(message, null, null, ref);
     }
 
-    /** Requeues a message at the head of its key's queue, and only then unlocks the key. */
-    private void requeue(OwnershipState state, BacklogEntry pending, long seniority) {
-        long identity = pending.message().identity();
-        ClusterKeyLocks locks = shard.groups().keyLocks();
-        boolean held = locks.isLocked(state.group, identity);
-        if (held || seniority >= Frame.Lane.RETURNED - 1) {
-            // Recording the others too would take memory for every message of a paged backlog.
-            state.deliveryEnded(identity);
+    private void queue(Place place, OwnershipState state, BacklogEntry entry) {
+        Message message = entry.message();
+        switch (place) {
+            case NEW, END -> {
+                shard.groups().enqueue(state.group, message, entry.ref());
+                shard.memory().queued();
+            }
+            case HEAD -> {
+                // The key is unlocked only once the message is back at the head of its queue.
+                boolean locked = locks().isLocked(state.group, message.identity());
+                state.deliveryEnded(message.identity());
+                shard.groups().requeue(state.group, List.of(entry));
+                if (locked) {
+                    locks().end(state.group, message.identity());
+                }
+            }
+            case MERGED ->
+                    shard.groups()
+                            .takeOver(
+                                    state.group,
+                                    entry,
+                                    Generations.end(Generations.of(message.arrival())));
         }
-        if (state.isUnsettled()) {
-            // The time-out restarts as long as the previous owner's messages keep arriving.
-            state.queryStartedAt = shard.now();
-        }
-        if (held || seniority == Frame.Lane.RETURNED) {
-            shard.groups().requeue(state.group, List.of(pending));
-        } else {
-            shard.groups().takeOver(state.group, pending);
-        }
-        if (held) {
-            locks.end(state.group, identity);
-        }
+    }
+
+    private ClusterKeyLocks locks() {
+        return shard.groups().keyLocks();
     }
 
     private final class AnswerOnCommit implements Journal.Action {
         private final Peer peer;
-        private final OwnershipState state;
         private final long id;
-        private final boolean fresh;
 
-        AnswerOnCommit(Peer peer, OwnershipState state, long id, boolean fresh) {
-            this.fresh = fresh;
+        /** Null for a hand-over, since holding that back would slow no publisher. */
+        private final @Nullable OwnershipState limiting;
+
+        AnswerOnCommit(Peer peer, long id, @Nullable OwnershipState limiting) {
             this.peer = peer;
-            this.state = state;
             this.id = id;
+            this.limiting = limiting;
         }
 
         @Override
         public void committed() {
-            // Holding back a hand-over would slow no publisher.
             receiver.answer(
                     peer,
                     id,
                     Verdict.ACCEPTED,
-                    fresh ? credit(state, peer) : RemoteSession.KEY_QUEUE_WINDOW);
+                    limiting == null ? RemoteSession.KEY_QUEUE_WINDOW : credit(limiting, peer));
         }
 
         @Override
@@ -191,17 +281,19 @@ final class KeyQueueReceiver {
             return;
         }
         boolean high = isAboveHighWater(group);
+        sendCredit(state, peer -> !high || takesAllFrom(peer, group));
+    }
+
+    private void sendCredit(OwnershipState state, Predicate<Peer> deserves) {
         Frame.Room room =
                 new Frame.Room(
                         List.of(
                                 new Frame.Room.Free(
-                                        group.toString(),
+                                        state.group.toString(),
                                         RemoteSession.KEY_QUEUES,
                                         0,
                                         RemoteSession.KEY_QUEUE_WINDOW)));
         state.peersWithoutCredit.removeIf(
-                peer ->
-                        (!high || takesAllFrom(peer, group))
-                                && link.send(peer.name(), room) != Link.Sent.FULL);
+                peer -> deserves.test(peer) && link.send(peer.name(), room) != Link.Sent.FULL);
     }
 }

@@ -70,11 +70,11 @@ final class OwnershipState {
 
     long requestRound;
 
-    /**
-     * Messages that arrived before this number were in this node's key queues, and must reach the
-     * new owner before its query is answered. Messages from earlier owners have negative numbers.
-     */
-    long ownedUntil;
+    /** The messages that must reach a new owner before its query is answered. */
+    final QueuedMessages queued;
+
+    /** The progress of the latest hand-over to this node. */
+    BacklogMerge merge = new BacklogMerge();
 
     /** Whether the locks were reported for the latest query, ahead of its final answer. */
     boolean reportedEarly;
@@ -82,8 +82,9 @@ final class OwnershipState {
     /** Whether the barrier that precedes the answer is running. */
     boolean answering;
 
-    OwnershipState(Group group) {
+    OwnershipState(Group group, QueuedMessages queued) {
         this.group = group;
+        this.queued = queued;
     }
 
     /** A group has at most one owner, and only that owner's query is answered. */

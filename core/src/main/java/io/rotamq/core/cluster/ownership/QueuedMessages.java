@@ -1,0 +1,161 @@
+package io.rotamq.core.cluster.ownership;
+
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.KeyQueueRecord;
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.publish.MessageSequence;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.share.Generations;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which messages of a local backlog have been in the group's key queues, and of which
+ * {@linkplain Generations generation} they are. The others were published here, and follow all of
+ * them. Owned by the group's owner shard.
+ *
+ * <p>An owner that has the whole backlog lets keys pass each other on disk, so from then on all its
+ * messages count as one generation. That is stored, for a restart or an adoption.
+ */
+final class QueuedMessages {
+    /** From this feature level on, a seniority names a generation. */
+    private static final int FEATURE_LEVEL = 2;
+
+    /** Greater than every arrival number. */
+    private static final long ALL_ARRIVALS = 1L << 58;
+
+    private final LocalShard shard;
+    private final Group group;
+
+    /** The generation of the whole backlog; none unless its rest is still here. */
+    private long whole;
+
+    /** The highest generation that this process has sent. */
+    private long highestSent;
+
+    private long end;
+    private boolean stored;
+    private boolean deleting;
+
+    /**
+     * @param recovered the stored generation; null if none is stored
+     */
+    QueuedMessages(LocalShard shard, Group group, @Nullable Long recovered) {
+        this.shard = shard;
+        this.group = group;
+        this.stored = recovered != null;
+        this.whole = recovered == null ? Generations.NONE : recovered;
+        this.end = whole == Generations.NONE ? 0 : ALL_ARRIVALS;
+        close();
+    }
+
+    /** Messages with lower arrival numbers must reach a new owner before it admits new ones. */
+    long end() {
+        return end;
+    }
+
+    long wholeGeneration() {
+        return whole;
+    }
+
+    /** This node has become the owner, and collects the backlog. */
+    void acquire() {
+        if (!stored) {
+            store();
+        }
+    }
+
+    /** This node has the whole backlog, and admits new messages to it. */
+    void open() {
+        if (end != ALL_ARRIVALS) {
+            end = ALL_ARRIVALS;
+            long highest =
+                    shard.groups().keyLocks().generations(group).keySet().stream()
+                            .reduce(highestSent, Math::max);
+            whole = Math.max(Math.max(1, whole), highest);
+            store();
+        }
+    }
+
+    /** No more new messages are admitted. */
+    void close() {
+        if (end == ALL_ARRIVALS) {
+            end = MessageSequence.endOfMillisecond(shard.nextArrival());
+        }
+    }
+
+    /** The arrival number of a handed-over message that joins the end of the whole backlog. */
+    long append() {
+        long arrival = shard.nextArrival();
+        end = Math.max(end, arrival + 1);
+        return arrival;
+    }
+
+    /** For the adopted store of an earlier release, which did not record that it was the owner. */
+    void assumeWholeIfUnrecorded() {
+        if (!stored && whole == Generations.NONE) {
+            whole = 1;
+            end = ALL_ARRIVALS;
+        }
+    }
+
+    private void store() {
+        stored = true;
+        MessageStore store = shard.messageStore();
+        if (store != null) {
+            new KeyQueueRecord(group.toString(), whole).put(store.journal().record());
+        }
+    }
+
+    /** Whether {@link #release} has anything to do. */
+    boolean isHeld() {
+        return stored || whole != Generations.NONE;
+    }
+
+    /** None of these messages is left. Runs the action once a restart would know that. */
+    void release(Runnable then) {
+        whole = Generations.NONE;
+        highestSent = Generations.NONE;
+        end = 0;
+        MessageStore store = shard.messageStore();
+        if (stored && store != null) {
+            deleting = true;
+            KeyQueueRecord.delete(store.journal().record(), group.toString());
+            store.journal()
+                    .afterCommit(
+                            Journal.Action.eitherWay(
+                                    () -> {
+                                        deleting = false;
+                                        then.run();
+                                    }));
+        }
+        stored = false;
+    }
+
+    boolean isReleased() {
+        return !isHeld() && !deleting;
+    }
+
+    /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues of that owner. */
+    long seniority(Message message, Peer owner) {
+        long arrival = message.arrival();
+        long generation = Math.max(Generations.of(arrival), Math.max(whole, arrival < 0 ? 1 : 0));
+        if (generation == Generations.NONE) {
+            return Frame.Lane.NEW;
+        }
+        if (generation == Generations.RETURNED) {
+            return Frame.Lane.RETURNED - 1;
+        }
+        highestSent = Math.max(highestSent, generation);
+        NodeRecord record = owner.record();
+        if (record == null || record.featureLevel() >= FEATURE_LEVEL) {
+            return -Generations.start(generation);
+        }
+        // An earlier release sorts by it.
+        return Generations.of(arrival) == Generations.NONE ? ALL_ARRIVALS - arrival : -arrival;
+    }
+}

@@ -1,0 +1,40 @@
+package io.rotamq.core.durable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.Store.Kind;
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says that this node owns a group's key queues, or has not finished handing them over. Earlier
+ * releases ignore it.
+ *
+ * @param generation that of the backlog which it had when it last held the whole; 0 if it has not
+ */
+@Internal
+public record KeyQueueRecord(String group, long generation) {
+    private static final int VERSION = 1;
+    private static final String PREFIX = "core/key-queues/";
+
+    public void put(Batch batch) {
+        batch.put(Kind.META).utf8(PREFIX + group).value().u8(VERSION).varint(generation).end();
+    }
+
+    public static void delete(Batch batch, String group) {
+        batch.delete(Kind.META).utf8(PREFIX + group).end();
+    }
+
+    /** Null for another entry of the kind META. */
+    public static @Nullable KeyQueueRecord read(byte[] key, byte[] value) {
+        String name = new String(key, UTF_8);
+        if (!name.startsWith(PREFIX)) {
+            return null;
+        }
+        RecordReader in = RecordReader.value(Kind.META, value, VERSION);
+        long generation = in.varint();
+        in.end();
+        return new KeyQueueRecord(name.substring(PREFIX.length()), generation);
+    }
+}
