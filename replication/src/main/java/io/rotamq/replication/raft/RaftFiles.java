@@ -89,7 +89,7 @@ final class RaftFiles {
 
     /** The file has no checksum, but each peer's address repeats its id. */
     private void readConfiguration() throws IOException {
-        Path file = directory.resolve("raft-meta.conf");
+        Path file = ConfigurationFile.of(storage);
         if (!Files.exists(file)) {
             return;
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -60,6 +61,7 @@ final class StoreStateMachine extends BaseStateMachine {
             throws IOException {
         super.initialize(server, group, storage);
         this.storage = storage;
+        VoteFile.install(storage, e -> failToWrite("vote", e));
         snapshots = new Snapshots(storage.getStorageDir());
         setAsideForeignReplica();
         openDatabase();
@@ -133,7 +135,28 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Ratis leaves the replica running, but fails every later write of its log. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        fail(new ReplicaFault("cannot write its Raft log: " + ReplicaFault.describe(cause), false));
+        failToWrite("Raft log", cause);
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
+        try {
+            ConfigurationFile.ensure(
+                    ConfigurationFile.of(Objects.requireNonNull(storage)),
+                    LogEntryProto.newBuilder()
+                            .setTerm(term)
+                            .setIndex(index)
+                            .setConfigurationEntry(voters)
+                            .build());
+        } catch (IOException e) {
+            failToWrite("list of replicas", e);
+        }
+    }
+
+    private void failToWrite(String what, Throwable cause) {
+        fail(
+                new ReplicaFault(
+                        "cannot write its " + what + ": " + ReplicaFault.describe(cause), false));
     }
 
     /** The first fault is the cause of those that follow. */
@@ -163,7 +186,7 @@ final class StoreStateMachine extends BaseStateMachine {
     public synchronized long takeSnapshot() throws IOException {
         TermIndex position = getLastAppliedTermIndex();
         boolean replaying = position.getIndex() < state.index();
-        if (paused || replaying || position.getIndex() <= snapshots().index()) {
+        if (paused || fault() != null || replaying || position.getIndex() <= snapshots().index()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {

@@ -93,6 +93,40 @@ class ReplicaFaultsTest {
         assertThat(put(group.writer(a), "again", 1)).isEqualTo("committed");
     }
 
+    /** A directory in the place of a temporary file stands for a disk with no room for one. */
+    @Test
+    void anElectionWithoutRoomForNewFilesLosesNeitherVoteNorVoters() throws IOException {
+        assertThat(put(group.writer(a), "before", 1)).isEqualTo("committed");
+        String b = group.peers.get(1);
+        RaftHost host = group.host(b);
+        eventually().until(() -> group.replica(b).hasBeenWritten());
+        Path current = group.files(b).resolve("current");
+        Files.createDirectories(current.resolve("raft-meta.tmp/full"));
+        Files.createDirectories(current.resolve("raft-meta.conf.tmp/full"));
+        Files.write(current.resolve("raft-meta.conf"), new byte[0]); // as Ratis leaves it
+
+        long term = group.replica(a).term();
+        group.elect(group.peers.get(2));
+        eventually().until(() -> host.fault(group.id) != null);
+        assertThat(host.fault(group.id).reason()).startsWith("cannot write its list of replicas");
+        assertThat(current.resolve("raft-meta"))
+                .content()
+                .contains("term=")
+                .doesNotContain("term=" + term + "\n");
+
+        DurableFiles.delete(current.resolve("raft-meta.tmp"));
+        DurableFiles.delete(current.resolve("raft-meta.conf.tmp"));
+        eventually()
+                .until(
+                        () -> {
+                            host.restartFailed();
+                            return host.fault(group.id) == null;
+                        });
+        assertThat(put(group.writer(b), "after", 1)).isEqualTo("committed");
+        assertThat(group.replica(b).configuration().voters()).hasSize(3);
+        assertThat(current.resolve("raft-meta.conf")).isNotEmptyFile();
+    }
+
     @Test
     @Tag("full")
     void aLeaderThatAppliesNothingIsReplaced() {
