@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Frees the disk space of deleted entries, which RocksDB by itself does only under further writes.
  * A flush releases the WAL files and lets RocksDB compact the tombstones of queues ({@link
  * RocksDbOptions}). Trimmed logs are compacted range by range, since a full compaction would need
- * as much space again.
+ * as much space again. {@link SmallTables} are merged.
  *
  * <p>Runs on its own thread and finds its work by inspecting the database, so writes pay nothing
  * for it.
@@ -120,6 +120,9 @@ final class SpaceReclaimer {
         if ((flush || pending >= MIN_BYTES) && compact(ranges, pending, urgent) && !flush) {
             // A log that came and went between two passes changed no range, but filled the WAL.
             database.flush();
+        }
+        for (Kind kind : Kind.values()) {
+            SmallTables.merge(database.rocks(), database.column(kind));
         }
     }
 

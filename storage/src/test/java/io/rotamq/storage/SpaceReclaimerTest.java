@@ -84,6 +84,22 @@ class SpaceReclaimerTest {
         afterDeletions(() -> assertThat(diskBytes()).isBetween(2 * MIB, 3 * MIB));
     }
 
+    @Test
+    void tableFilesLevelOffWhileEntriesWithRisingIdsComeAndGo()
+            throws IOException, RocksDBException {
+        for (int id = 0; id < 40; id++) {
+            byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(id).array();
+            write(new Batch().put(Store.Kind.SESSION, key, key).put(Store.Kind.META, key, key));
+            write(new Batch().delete(Store.Kind.SESSION, key));
+            store.reclaimer().reclaim(true);
+        }
+
+        // Each of the two kinds may have four files in level 0, and as many that have just left it.
+        afterDeletions(() -> assertThat(tables()).hasSizeLessThanOrEqualTo(18));
+        assertThat(Recorder.all(store, Store.Kind.META)).hasSize(40);
+        assertThat(Recorder.all(store, Store.Kind.SESSION)).isEmpty();
+    }
+
     private List<Path> tables() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(".sst")).sorted().toList();
