@@ -55,6 +55,7 @@ final class Tables implements Iterable<String> {
         add("trace", new TraceTable(), USUAL);
         add("persistent", new PersistentSessionsTable(), USUAL);
         add("recovery", new RecoveryTable(), USUAL);
+        add("offline-grace", new OfflineGraceTable(), USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
