@@ -57,6 +57,19 @@ class PagedQueuesTest {
         }
     }
 
+    @Test
+    void aBackEndMissesNothingThroughItsOwnRestartAndTheBrokers() throws IOException {
+        try (BrokerProcess broker = BrokerProcess.start(directory)) {
+            subscribeAndLeave(broker.port(), "back-end", "t");
+            Numbered.publish(broker.port(), _ -> "t", 0, 3_000, 100);
+            broker.kill();
+        }
+        try (BrokerProcess broker = BrokerProcess.start(directory)) {
+            Numbered.publish(broker.port(), _ -> "t", 3_000, 5_000, 100);
+            expect(broker.port(), "back-end", 0, 1, 5_000);
+        }
+    }
+
     /** Each queue is within its own limit, and beyond its share of a quarter of the disk. */
     @Test
     void aSmallDiskDoesNotShortenQueues() throws IOException {

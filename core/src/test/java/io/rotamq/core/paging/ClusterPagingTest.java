@@ -36,7 +36,7 @@ class ClusterPagingTest {
 
     @BeforeEach
     void startNodes() {
-        world.paging = PagingRig.PAGING;
+        world.paging = PagingRig.PAGING.withOfflineGrace(60_000);
         world.authorizer =
                 new Authorizer() {
                     @Override
@@ -98,6 +98,18 @@ class ClusterPagingTest {
         client.unstuck();
         world.pass(500);
         return client.news().stream().map(text -> Integer.valueOf(text.replace("!", ""))).toList();
+    }
+
+    @Test
+    void anOfflineSessionMissesNothingWithinItsGraceAndResumesOnAnotherNode() {
+        ClusterClient backEnd = connect("n1", "back-end");
+        world.settle();
+        backEnd.subscribe("t", 1);
+        world.settle();
+        backEnd.drop();
+        publish("n2", "t", 1, 1, 1_200);
+
+        assertThat(drain(connect("n3", "back-end"))).isEqualTo(PagingRig.range(1, 1_200));
     }
 
     @Test

@@ -90,10 +90,12 @@ public final class SharingRules {
 
     private static GroupSettings settings(Values values, String label) {
         // An overflow policy that is set applies at the default limits too.
-        boolean all = values.isSet(OptionSettings.of(GroupOption.OVERFLOW));
+        boolean all = !values.isDefault(OptionSettings.of(GroupOption.OVERFLOW));
         Set<BacklogLimit> fixed =
                 Arrays.stream(BacklogLimit.values())
-                        .filter(limit -> all || values.isSet(OptionSettings.of(limit.option())))
+                        .filter(
+                                limit ->
+                                        all || !values.isDefault(OptionSettings.of(limit.option())))
                         .collect(Collectors.toUnmodifiableSet());
         boolean stated = values.isSet(OptionSettings.of(GroupOption.ON_REJECT));
         return GroupSettings.of(
