@@ -43,8 +43,6 @@
     <rocksdb.classifier>linux64</rocksdb.classifier>
     <epoll.classifier>linux-x86_64</epoll.classifier>
     <epoll.scope>runtime</epoll.scope>
-    <tcnative.classifier>linux-x86_64</tcnative.classifier>
-    <tcnative.scope>runtime</tcnative.scope>
 
     <!-- The newest Netty whose native transport can be had with it. -->
     <netty.version>4.2.18.Final</netty.version>
@@ -238,6 +236,11 @@
         <groupId>com.github.spullara.mustache.java</groupId>
         <artifactId>compiler</artifactId>
         <version>${mustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -608,7 +611,6 @@
       </activation>
       <properties>
         <epoll.classifier>linux-aarch_64</epoll.classifier>
-        <tcnative.classifier>linux-aarch_64</tcnative.classifier>
       </properties>
     </profile>
     <!-- Netty's libraries need glibc. ./rotamq also selects this on other musl systems. -->
@@ -622,7 +624,6 @@
       <properties>
         <rocksdb.classifier>linux64-musl</rocksdb.classifier>
         <epoll.scope>test</epoll.scope>
-        <tcnative.scope>test</tcnative.scope>
       </properties>
     </profile>
     <profile>
@@ -635,19 +636,6 @@
       <properties>
         <rocksdb.classifier>osx</rocksdb.classifier>
         <epoll.scope>test</epoll.scope>
-        <tcnative.classifier>osx-x86_64</tcnative.classifier>
-      </properties>
-    </profile>
-    <profile>
-      <id>macos-arm</id>
-      <activation>
-        <os>
-          <family>mac</family>
-          <arch>aarch64</arch>
-        </os>
-      </activation>
-      <properties>
-        <tcnative.classifier>osx-aarch_64</tcnative.classifier>
       </properties>
     </profile>
     <!-- Adds the tests tagged "full". Tests read the same property to run more seeds and rounds. -->

@@ -13,4 +13,11 @@
   <artifactId>rotamq-formats</artifactId>
   <name>RotaMQ formats</name>
   <description>What both the broker and the tools read: numbers with units, keys and certificates</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -32,9 +32,9 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     private static ReloadingSslContext tls(EtcdSettings.@Nullable Tls files) {
         try {
             return files == null
-                    ? ReloadingSslContext.forClient("etcd", null, null, null)
+                    ? ReloadingSslContext.forClient("etcd", null, null, null, null)
                     : ReloadingSslContext.forClient(
-                            "etcd", files.ca(), files.certificate(), files.key());
+                            "etcd", files.ca(), files.certificate(), files.key(), files.password());
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

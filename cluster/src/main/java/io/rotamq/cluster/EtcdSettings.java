@@ -37,13 +37,28 @@ public record EtcdSettings(
      * @param ca the trusted CA certificates; null for the system's
      * @param certificate the client certificate; null for none
      * @param key the client certificate's private key
+     * @param password null if the key is not encrypted
      */
-    public record Tls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key) {
+    public record Tls(
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable String password) {
         public Tls {
             if ((certificate == null) != (key == null)) {
                 throw new IllegalArgumentException(
                         "a certificate needs its key, and a key its certificate");
             }
+        }
+
+        public Tls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key) {
+            this(ca, certificate, key, null);
+        }
+
+        /** Omits the password, because records are logged. */
+        @Override
+        public String toString() {
+            return "Tls[ca=" + ca + ", certificate=" + certificate + "]";
         }
     }
 

@@ -49,7 +49,8 @@ final class Transport {
                                 "link listener",
                                 tls.authorities(),
                                 tls.certificate(),
-                                tls.privateKey());
+                                tls.privateKey(),
+                                tls.password());
         clientTls =
                 tls == null
                         ? null
@@ -57,7 +58,8 @@ final class Transport {
                                 "link client",
                                 tls.authorities(),
                                 tls.certificate(),
-                                tls.privateKey());
+                                tls.privateKey(),
+                                tls.password());
         this.group =
                 new MultiThreadIoEventLoopGroup(
                         settings.threads(),

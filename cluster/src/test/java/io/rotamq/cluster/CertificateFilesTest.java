@@ -4,8 +4,8 @@ import static io.rotamq.cluster.Node.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.cluster.tls.PemFiles;
 import io.rotamq.core.cluster.RecordingListener;
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.launcher.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ class CertificateFilesTest {
         assertThat(text).contains("BEGIN EC PRIVATE KEY");
         Path both =
                 Files.writeString(directory.resolve("both"), "\uFEFF" + text.replace("\n", "\r\n"));
-        assertThat(PemFiles.credentials(both, both, null)).isEqualTo(read(pem));
+        assertThat(PemReader.credentials(both, both, null)).isEqualTo(read(pem));
     }
 
     @Test
@@ -48,14 +48,6 @@ class CertificateFilesTest {
                     "-----BEGIN EC PRIVATE KEY-----\n" + body + "\n-----END EC PRIVATE KEY-----\n");
             assertThatThrownBy(() -> read(pem)).hasMessageContainingAll("node.key", "damaged");
         }
-    }
-
-    @Test
-    void saysHowToConvertAKeyWithLegacyEncryption() throws IOException {
-        Pem pem = OpenSsl.sec1(directory, "node", P256);
-        OpenSsl.run(directory, "ec -in node.key -aes128 -passout pass:secret -out old.key");
-        assertThatThrownBy(() -> read(new Pem(pem.certificate(), directory.resolve("old.key"))))
-                .hasMessageContaining("openssl pkcs8 -topk8");
     }
 
     @Test
@@ -107,8 +99,8 @@ class CertificateFilesTest {
         }
     }
 
-    private static PemFiles.Credentials read(Pem pem) throws IOException {
-        return PemFiles.credentials(pem.certificate(), pem.key(), null);
+    private static PemReader.Credentials read(Pem pem) throws IOException {
+        return PemReader.credentials(pem.certificate(), pem.key(), null);
     }
 
     private static EtcdSettings settings(int port, Path ca, Pem own) {

@@ -218,7 +218,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 LinkTiming.DEFAULT,
                 ca == null || certificate == null || key == null
                         ? null
-                        : new LinkTls(ca, certificate, key));
+                        : new LinkTls(ca, certificate, key, link.privateKeyPassword()));
     }
 
     private static EtcdSettings etcd(ClusterSettings settings, String prefix) {
@@ -227,7 +227,11 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         return new EtcdSettings(
                 etcd.endpoints(),
                 encrypted
-                        ? new EtcdSettings.Tls(etcd.ca(), etcd.certificate(), etcd.privateKey())
+                        ? new EtcdSettings.Tls(
+                                etcd.ca(),
+                                etcd.certificate(),
+                                etcd.privateKey(),
+                                etcd.privateKeyPassword())
                         : null,
                 etcd.user().isEmpty() ? null : new EtcdSettings.Login(etcd.user(), etcd.password()),
                 prefix,

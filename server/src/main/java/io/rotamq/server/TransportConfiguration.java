@@ -112,6 +112,7 @@ final class TransportConfiguration {
                     case REQUIRED -> TlsFiles.ClientCertificates.REQUIRED;
                 },
                 tls.versions().stream().map(TlsSettings.TlsVersion::spelling).toList(),
+                tls.ciphers(),
                 tls.reloadInterval());
     }
 }

@@ -65,6 +65,7 @@ class ModulesTest {
                         "java..",
                         "javax.crypto..",
                         "javax.net.ssl..",
+                        "javax.security.auth.x500..",
                         "org.jspecify..",
                         "org.bouncycastle..")
                 .because("the broker and the tools share it")

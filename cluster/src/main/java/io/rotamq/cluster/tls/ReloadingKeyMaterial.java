@@ -1,5 +1,7 @@
 package io.rotamq.cluster.tls;
 
+import io.rotamq.formats.tls.PemReader;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -14,9 +16,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ public final class ReloadingKeyMaterial {
     private final Path ca;
     private final Path certificate;
     private final Path key;
+    private final @Nullable String password;
     private volatile Loaded current;
     private byte[] fingerprint;
 
@@ -37,10 +40,18 @@ public final class ReloadingKeyMaterial {
 
     /** Fails if the files are unusable now. */
     public ReloadingKeyMaterial(Path ca, Path certificate, Path key) throws IOException {
+        this(ca, certificate, key, null);
+    }
+
+    /** The same, for a key that may be encrypted. */
+    @Internal
+    public ReloadingKeyMaterial(Path ca, Path certificate, Path key, @Nullable String password)
+            throws IOException {
+        this.password = password;
         this.ca = ca;
         this.certificate = certificate;
         this.key = key;
-        fingerprint = PemFiles.fingerprint(ca, certificate, key);
+        fingerprint = PemReader.fingerprint(ca, certificate, key);
         current = load();
     }
 
@@ -53,7 +64,7 @@ public final class ReloadingKeyMaterial {
     }
 
     private synchronized Loaded refresh() {
-        byte[] content = PemFiles.fingerprint(ca, certificate, key);
+        byte[] content = PemReader.fingerprint(ca, certificate, key);
         if (!Arrays.equals(content, fingerprint)) {
             fingerprint = content;
             try {
@@ -66,31 +77,20 @@ public final class ReloadingKeyMaterial {
     }
 
     private Loaded load() throws IOException {
-        PemFiles.Credentials own = PemFiles.credentials(certificate, key, null);
+        PemReader.Credentials own = PemReader.credentials(certificate, key, password);
         try {
-            KeyStore identity = emptyStore();
+            KeyStore identity = KeyStore.getInstance("JKS");
+            identity.load(null, null);
             identity.setKeyEntry(
                     "node", own.key(), new char[0], own.chain().toArray(X509Certificate[]::new));
             KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
             keys.init(identity, new char[0]);
-            KeyStore anchors = emptyStore();
-            for (X509Certificate anchor : PemFiles.certificates(ca)) {
-                anchors.setCertificateEntry("ca-" + anchors.size(), anchor);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(anchors);
             return new Loaded(
                     (X509ExtendedKeyManager) keys.getKeyManagers()[0],
-                    (X509ExtendedTrustManager) trust.getTrustManagers()[0]);
+                    (X509ExtendedTrustManager) PemReader.trustManagers(ca)[0]);
         } catch (GeneralSecurityException e) {
             throw new IOException(certificate + ": " + e.getMessage(), e);
         }
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        return store;
     }
 
     private final class Keys extends X509ExtendedKeyManager {

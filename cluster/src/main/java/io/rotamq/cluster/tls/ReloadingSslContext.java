@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.rotamq.formats.tls.PemReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ public final class ReloadingSslContext extends SslContext {
     private final @Nullable Path ca;
     private final @Nullable Path certificate;
     private final @Nullable Path key;
+    private final @Nullable String password;
     private volatile SslContext current;
 
     /** The fingerprint of the files that were tried last; guarded by this. */
@@ -39,14 +41,16 @@ public final class ReloadingSslContext extends SslContext {
             boolean client,
             @Nullable Path ca,
             @Nullable Path certificate,
-            @Nullable Path key)
+            @Nullable Path key,
+            @Nullable String password)
             throws IOException {
         this.purpose = purpose;
         this.client = client;
         this.ca = ca;
         this.certificate = certificate;
         this.key = key;
-        fingerprint = PemFiles.fingerprint(ca, certificate, key);
+        this.password = password;
+        fingerprint = PemReader.fingerprint(ca, certificate, key);
         current = build();
     }
 
@@ -58,20 +62,25 @@ public final class ReloadingSslContext extends SslContext {
      * @throws IOException if the files are unusable now
      */
     public static ReloadingSslContext forClient(
-            String purpose, @Nullable Path ca, @Nullable Path certificate, @Nullable Path key)
+            String purpose,
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable String password)
             throws IOException {
-        return new ReloadingSslContext(purpose, true, ca, certificate, key);
+        return new ReloadingSslContext(purpose, true, ca, certificate, key, password);
     }
 
     /** A server context that requires client certificates; otherwise as {@link #forClient}. */
-    public static ReloadingSslContext forServer(String purpose, Path ca, Path certificate, Path key)
+    public static ReloadingSslContext forServer(
+            String purpose, Path ca, Path certificate, Path key, @Nullable String password)
             throws IOException {
-        return new ReloadingSslContext(purpose, false, ca, certificate, key);
+        return new ReloadingSslContext(purpose, false, ca, certificate, key, password);
     }
 
     /** Validates the files without changing anything; the result puts them in use. */
     public Runnable prepareReload() throws IOException {
-        byte[] content = PemFiles.fingerprint(ca, certificate, key);
+        byte[] content = PemReader.fingerprint(ca, certificate, key);
         SslContext next = build();
         return () -> use(next, content);
     }
@@ -82,7 +91,7 @@ public final class ReloadingSslContext extends SslContext {
     }
 
     private synchronized SslContext refresh() {
-        byte[] content = PemFiles.fingerprint(ca, certificate, key);
+        byte[] content = PemReader.fingerprint(ca, certificate, key);
         if (!Arrays.equals(content, fingerprint)) {
             fingerprint = content;
             try {
@@ -99,7 +108,7 @@ public final class ReloadingSslContext extends SslContext {
     private SslContext build() throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient();
         if (certificate != null && key != null) {
-            PemFiles.Credentials own = PemFiles.credentials(certificate, key, null);
+            PemReader.Credentials own = PemReader.credentials(certificate, key, password);
             builder =
                     client
                             ? builder.keyManager(own.key(), own.chain())
@@ -107,7 +116,7 @@ public final class ReloadingSslContext extends SslContext {
                                     .clientAuth(ClientAuth.REQUIRE);
         }
         if (ca != null) {
-            builder.trustManager(PemFiles.certificates(ca));
+            builder.trustManager(PemReader.certificates(ca));
         }
         return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
     }

@@ -2,6 +2,7 @@ package io.rotamq.core.client;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param subject as OpenSSL prints it with {@code -nameopt RFC2253}
  * @param dnsName the first subject alternative name of that type, as is {@code uri}
  * @param chain the certificate, then its issuers, sent or configured; empty if a proxy verified it
+ * @param validUntil when the first certificate of the chain expires, in milliseconds since the
+ *     epoch: 0 once its CA is no longer trusted, and {@link Long#MAX_VALUE} if a proxy verified it
  */
 public record PeerCertificate(
         @Nullable String commonName,
         @Nullable String subject,
         @Nullable String dnsName,
         @Nullable String uri,
-        List<Serial> chain) {
+        List<Serial> chain,
+        LongSupplier validUntil) {
     /** Identifies a certificate in a revocation list; the issuer's name is in canonical form. */
     public record Serial(String issuer, BigInteger number) {}
 }

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
@@ -79,6 +80,7 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command and ends the process with its exit status. */
     public void runAndExit(String... arguments) {
+        TlsRuntime.configure();
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);
         CommandContext context =

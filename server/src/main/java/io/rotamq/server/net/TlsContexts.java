@@ -1,15 +1,17 @@
 package io.rotamq.server.net;
 
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.rotamq.cluster.tls.PemFiles;
+import io.rotamq.formats.tls.DistinguishedNames;
+import io.rotamq.formats.tls.PemReader;
+import io.rotamq.formats.tls.TlsRuntime;
+import io.rotamq.server.tls.ClientAuthorities;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -20,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS context for new handshakes. A background thread polls the files and builds a new context
- * when they change; open connections are not affected. Unusable files, perhaps half replaced, leave
- * the old context in place and are reported once per content.
+ * when they change; open connections are affected only if their CA is no longer trusted. Unusable
+ * files, perhaps half replaced, leave the old context in place and are reported once per content.
  */
 final class TlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
@@ -29,16 +31,20 @@ final class TlsContexts {
     private final TlsFiles files;
     private final TransportCounters counters;
     private final ScheduledExecutorService watch;
+    private final ClientAuthorities authorities = new ClientAuthorities();
     private volatile SslContext current;
+    private volatile Runnable onTrustChange = () -> {};
 
     /** The fingerprint of the last content that was tried; guarded by this. */
     private byte[] tried;
 
-    private TlsContexts(
-            TlsFiles files, TransportCounters counters, SslContext first, byte[] content) {
+    private record Loaded(SslContext context, List<X509Certificate> authorities) {}
+
+    private TlsContexts(TlsFiles files, TransportCounters counters, Loaded first, byte[] content) {
         this.files = files;
         this.counters = counters;
-        this.current = first;
+        this.current = first.context();
+        authorities.replace(first.authorities());
         this.tried = content;
         this.watch =
                 Executors.newSingleThreadScheduledExecutor(
@@ -58,7 +64,17 @@ final class TlsContexts {
     }
 
     SslContext current() {
-        return current;
+        SslContext context = current;
+        context.attributes().attr(PeerCertificates.AUTHORITIES).set(authorities);
+        return context;
+    }
+
+    ClientAuthorities authorities() {
+        return authorities;
+    }
+
+    void onTrustChange(Runnable listener) {
+        onTrustChange = listener;
     }
 
     /** Reloads the files if they have changed. */
@@ -69,7 +85,7 @@ final class TlsContexts {
                 return;
             }
             tried = content;
-            current = build(files);
+            use(build(files));
             counters.tlsReloads.increment();
             LOG.info("TLS: new connections use the changed {}", files.certificate());
         } catch (IOException | RuntimeException e) { // an exception would cancel the polling
@@ -81,53 +97,64 @@ final class TlsContexts {
     /** Validates the files without changing anything; the result puts them in use. */
     Runnable prepareReload() throws IOException {
         byte[] content = fingerprint(files);
-        SslContext next = build(files);
+        Loaded next = build(files);
         return () -> use(next, content);
     }
 
-    private synchronized void use(SslContext next, byte[] content) {
+    private synchronized void use(Loaded next, byte[] content) {
         if (!Arrays.equals(content, tried)) {
             counters.tlsReloads.increment();
         }
         tried = content;
-        current = next;
+        use(next);
+    }
+
+    private void use(Loaded next) {
+        boolean changed = authorities.replace(next.authorities());
+        current = next.context();
+        if (changed) {
+            onTrustChange.run();
+        }
     }
 
     void stop() {
         watch.shutdownNow();
     }
 
-    private static SslContext build(TlsFiles files) throws IOException {
-        PemFiles.Credentials own =
-                PemFiles.credentials(files.certificate(), files.privateKey(), files.password());
+    private static Loaded build(TlsFiles files) throws IOException {
+        PemReader.Credentials own =
+                PemReader.credentials(files.certificate(), files.privateKey(), files.password());
         SslContextBuilder builder =
                 SslContextBuilder.forServer(own.key(), own.chain())
-                        .sslProvider(provider(files, own.key()))
+                        .sslProvider(SslProvider.JDK)
                         .protocols(files.versions())
+                        .ciphers(
+                                files.ciphers().isEmpty()
+                                        ? TlsRuntime.cipherSuites()
+                                        : files.ciphers())
                         .clientAuth(clientAuth(files.clients()));
-        Path clientCa = files.clientCa();
-        if (files.clients() != TlsFiles.ClientCertificates.NONE) {
-            if (clientCa == null) {
-                throw new IOException(
-                        "TLS: client certificates need CA certificates: set tls.client-ca");
-            }
-            X509Certificate[] authorities = PemFiles.certificates(clientCa);
-            SslContext context = builder.trustManager(authorities).build();
-            context.attributes().attr(PeerCertificates.AUTHORITIES).set(List.of(authorities));
-            return context;
+        if (files.clients() == TlsFiles.ClientCertificates.NONE) {
+            return new Loaded(builder.build(), List.of());
         }
-        return builder.build();
-    }
-
-    /**
-     * BoringSSL is faster, but accepts fewer kinds of key than the JDK. It is used only where every
-     * key of the handshake is known to be supported.
-     */
-    private static SslProvider provider(TlsFiles files, PrivateKey key) {
-        boolean supported =
-                files.clients() == TlsFiles.ClientCertificates.NONE
-                        && List.of("RSA", "EC").contains(key.getAlgorithm());
-        return supported && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+        Path clientCa = files.clientCa();
+        if (clientCa == null) {
+            throw new IOException(
+                    "TLS: client certificates need CA certificates: set tls.client-ca");
+        }
+        List<X509Certificate> trusted = List.of(PemReader.certificates(clientCa));
+        for (X509Certificate authority : trusted) {
+            // Also loads the code that prints names, which an event loop should not wait for.
+            String name = DistinguishedNames.rfc2253(authority.getSubjectX500Principal());
+            Instant expiry = authority.getNotAfter().toInstant();
+            if (expiry.isBefore(Instant.now())) {
+                LOG.warn(
+                        "TLS: {} in {} expired at {}, and vouches for no client",
+                        name,
+                        clientCa,
+                        expiry);
+            }
+        }
+        return new Loaded(builder.trustManager(trusted).build(), trusted);
     }
 
     private static ClientAuth clientAuth(TlsFiles.ClientCertificates clients) {
@@ -139,6 +166,6 @@ final class TlsContexts {
     }
 
     private static byte[] fingerprint(TlsFiles files) {
-        return PemFiles.fingerprint(files.certificate(), files.privateKey(), files.clientCa());
+        return PemReader.fingerprint(files.certificate(), files.privateKey(), files.clientCa());
     }
 }

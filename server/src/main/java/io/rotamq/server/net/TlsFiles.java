@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings of the listeners.
  *
  * @param certificate PEM file with the server's certificate, followed by its chain
- * @param privateKey PEM file with its key in PKCS#8
+ * @param privateKey PEM file with its key
  * @param password of an encrypted key
  * @param clientCa PEM file with the CA certificates that client certificates must chain to
  * @param clients whether clients present a certificate; unless {@code NONE}, needs {@code clientCa}
  * @param versions for example {@code TLSv1.3}
+ * @param ciphers IANA names, the preferred one first; empty for all that the runtime offers
  * @param reloadInterval how often to poll the files; zero: never
  */
 public record TlsFiles(
@@ -23,6 +24,7 @@ public record TlsFiles(
         @Nullable Path clientCa,
         ClientCertificates clients,
         List<String> versions,
+        List<String> ciphers,
         Duration reloadInterval) {
 
     /** Whether a client must, can or cannot show a certificate. */

@@ -223,7 +223,11 @@ public final class ClusterReplication implements AutoCloseable {
             return null;
         }
         ReloadingKeyMaterial managers =
-                new ReloadingKeyMaterial(link.ca(), link.certificate(), link.privateKey());
+                new ReloadingKeyMaterial(
+                        link.ca(),
+                        link.certificate(),
+                        link.privateKey(),
+                        link.privateKeyPassword());
         return new RaftEndpoint.Tls(managers.keys(), managers.trust());
     }
 

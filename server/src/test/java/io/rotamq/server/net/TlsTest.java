@@ -62,6 +62,7 @@ class TlsTest {
                 authorities(),
                 clients,
                 List.of("TLSv1.2", "TLSv1.3"),
+                List.of(),
                 RELOAD);
     }
 
@@ -281,6 +282,7 @@ class TlsTest {
                         null,
                         ClientCertificates.NONE,
                         List.of("TLSv1.3"),
+                        List.of(),
                         Duration.ZERO),
                 key() + ": the key cannot be decrypted with this password");
     }

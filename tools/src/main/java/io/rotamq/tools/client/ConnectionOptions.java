@@ -1,7 +1,7 @@
 package io.rotamq.tools.client;
 
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -35,8 +34,14 @@ public final class ConnectionOptions {
     @Option(
             names = "--key",
             paramLabel = "PEM",
-            description = "The client certificate's private key (PKCS #8, not encrypted).")
+            description = "The client certificate's private key (PKCS#8, PKCS#1 or SEC1).")
     private @Nullable Path key;
+
+    @Option(
+            names = "--key-password-file",
+            paramLabel = "FILE",
+            description = "A UTF-8 file whose first line is the password of an encrypted key.")
+    private @Nullable Path keyPasswordFile;
 
     @Option(
             names = {"-u", "--username"},
@@ -63,6 +68,8 @@ public final class ConnectionOptions {
      * @throws IllegalArgumentException with a message for the user
      */
     public Endpoint endpoint(String node, boolean forceTls) {
+        OptionValues.require(
+                keyPasswordFile == null || key != null, "--key-password-file needs --key");
         Matcher scheme = SCHEME.matcher(node.strip());
         boolean tlsScheme = forceTls || hasTlsScheme(node);
         boolean secure = tls || tlsScheme || caFile != null || certificate != null || key != null;
@@ -80,29 +87,31 @@ public final class ConnectionOptions {
     }
 
     private SslContext tlsContext() {
-        SslContextBuilder builder =
-                SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
-        if (caFile != null) {
-            builder.trustManager(readable("--ca-file", caFile).toFile());
-        }
-        if (certificate != null && key != null) {
-            builder.keyManager(
-                    readable("--cert", certificate).toFile(), readable("--key", key).toFile());
-        } else if (certificate != null || key != null) {
-            throw new IllegalArgumentException("--cert and --key must be given together");
-        }
+        OptionValues.require(
+                (certificate == null) == (key == null), "--cert and --key must be given together");
         try {
-            return builder.build();
-        } catch (SSLException e) {
+            return ClientTls.context(
+                    caFile == null ? null : readable("--ca-file", caFile), credentials());
+        } catch (IOException e) {
             throw new IllegalArgumentException("cannot set up TLS: " + e.getMessage(), e);
         }
+    }
+
+    private PemReader.@Nullable Credentials credentials() throws IOException {
+        if (certificate == null || key == null) {
+            return null;
+        }
+        return PemReader.credentials(
+                readable("--cert", certificate),
+                readable("--key", key),
+                keyPasswordFile == null ? null : firstLine("--key-password-file", keyPasswordFile));
     }
 
     private byte @Nullable [] passwordBytes() {
         if (password != null && passwordFile != null) {
             throw new IllegalArgumentException("give either --password or --password-file");
         }
-        String text = passwordFile == null ? password : firstLine(passwordFile);
+        String text = passwordFile == null ? password : firstLine("--password-file", passwordFile);
         byte[] bytes = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         if (bytes != null && bytes.length > MAX_PASSWORD_BYTES) {
             throw new IllegalArgumentException("the password is longer than 65,535 bytes");
@@ -110,15 +119,15 @@ public final class ConnectionOptions {
         return bytes;
     }
 
-    private static String firstLine(Path file) {
-        try (var in = Files.newInputStream(readable("--password-file", file))) {
+    private static String firstLine(String option, Path file) {
+        try (var in = Files.newInputStream(readable(option, file))) {
             byte[] head = in.readNBytes(2 * MAX_PASSWORD_BYTES);
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(head)).toString();
             return text.replaceFirst("^\\uFEFF", "").lines().findFirst().orElse("");
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "--password-file: cannot read " + file + " as UTF-8 text", e);
+                    option + ": cannot read " + file + " as UTF-8 text", e);
         }
     }
 

@@ -1,7 +1,8 @@
 package io.rotamq.server.api.access;
 
 import io.helidon.common.tls.Tls;
-import io.rotamq.cluster.tls.PemFiles;
+import io.rotamq.formats.tls.PemReader;
+import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.config.settings.TlsSettings;
 import java.io.IOException;
 import java.util.Arrays;
@@ -26,12 +27,12 @@ public final class AdminTls implements AutoCloseable {
 
     public AdminTls(TlsSettings settings) {
         this.settings = settings;
-        this.fingerprint = PemFiles.fingerprint(settings.certificate(), settings.privateKey());
+        this.fingerprint = PemReader.fingerprint(settings.certificate(), settings.privateKey());
     }
 
     public Tls load() throws IOException {
-        PemFiles.Credentials own =
-                PemFiles.credentials(
+        PemReader.Credentials own =
+                PemReader.credentials(
                         Objects.requireNonNull(settings.certificate()),
                         Objects.requireNonNull(settings.privateKey()),
                         settings.privateKeyPassword());
@@ -40,6 +41,12 @@ public final class AdminTls implements AutoCloseable {
                 .privateKeyCertChain(own.chain())
                 .enabledProtocols(
                         settings.versions().stream().map(TlsSettings.TlsVersion::spelling).toList())
+                .enabledCipherSuites(
+                        settings.ciphers().isEmpty()
+                                ? TlsRuntime.cipherSuites().stream()
+                                        .filter(TlsRuntime::hasForwardSecrecy)
+                                        .toList()
+                                : settings.ciphers())
                 .build();
     }
 
@@ -53,7 +60,7 @@ public final class AdminTls implements AutoCloseable {
     }
 
     private void poll(Consumer<Tls> onChange) {
-        byte[] current = PemFiles.fingerprint(settings.certificate(), settings.privateKey());
+        byte[] current = PemReader.fingerprint(settings.certificate(), settings.privateKey());
         if (Arrays.equals(current, fingerprint)) {
             return;
         }

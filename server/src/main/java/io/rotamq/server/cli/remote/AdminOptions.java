@@ -1,6 +1,6 @@
 package io.rotamq.server.cli.remote;
 
-import io.rotamq.cluster.tls.PemFiles;
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.Configuration;
@@ -12,13 +12,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -80,24 +75,10 @@ final class AdminOptions {
             if (caFile != null && !"https".equalsIgnoreCase(base.getScheme())) {
                 throw new BadAddress("--ca-file needs an https URL in --admin, not " + base);
             }
-            return new AdminClient(base, token, caFile == null ? null : trusting(caFile));
-        } catch (IOException | GeneralSecurityException e) {
+            return new AdminClient(base, token, caFile == null ? null : PemReader.trusting(caFile));
+        } catch (IOException e) {
             throw new BadAddress(FileErrors.describe(e));
         }
-    }
-
-    private static SSLContext trusting(Path pem) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate certificate : PemFiles.certificates(pem)) {
-            store.setCertificateEntry("ca" + store.size(), certificate);
-        }
-        TrustManagerFactory trust =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 
     /** The base URL, without a trailing slash. */

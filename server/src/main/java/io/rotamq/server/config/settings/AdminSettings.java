@@ -36,7 +36,8 @@ public final class AdminSettings {
                     "admin.tls.enabled",
                     ValueTypes.flag(),
                     "false",
-                    "Serve HTTPS instead of HTTP. `tls.versions` and `tls.reload-interval` apply.");
+                    "Serve HTTPS instead of HTTP. `tls.versions`, `tls.ciphers` and"
+                            + " `tls.reload-interval` apply.");
     public static final Setting<Optional<Path>> CERTIFICATE =
             Setting.withFallback(
                     TlsSettings.CERTIFICATE,
@@ -82,6 +83,7 @@ public final class AdminSettings {
                         null,
                         TlsSettings.ClientCertificate.NONE,
                         shared.versions(),
+                        shared.ciphers(),
                         shared.reloadInterval());
         if (values.isSet(CERTIFICATE) && !values.isSet(TLS)) {
             values.warn(CERTIFICATE, "has no effect without admin.tls.enabled: true");

@@ -52,6 +52,12 @@ final class ClusterEtcdOptions {
                     ValueTypes.file(),
                     "",
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
+    static final Setting<String> KEY_PASSWORD =
+            Setting.of(
+                    "cluster.etcd.private-key-password",
+                    ValueTypes.secret(),
+                    "",
+                    "The password of an encrypted key. Never shown.");
     static final Setting<Duration> LEASE_TTL =
             Setting.of(
                     "cluster.etcd.lease-ttl",
@@ -61,7 +67,7 @@ final class ClusterEtcdOptions {
                             + " whole seconds.");
 
     static final List<Setting<?>> SETTINGS =
-            List.of(ENDPOINTS, USER, PASSWORD, CA, CERTIFICATE, KEY, LEASE_TTL);
+            List.of(ENDPOINTS, USER, PASSWORD, CA, CERTIFICATE, KEY, KEY_PASSWORD, LEASE_TTL);
 
     private ClusterEtcdOptions() {}
 
@@ -78,6 +84,7 @@ final class ClusterEtcdOptions {
                 values.get(CA).orElse(null),
                 values.get(CERTIFICATE).orElse(null),
                 values.get(KEY).orElse(null),
+                values.get(KEY_PASSWORD).isEmpty() ? null : values.get(KEY_PASSWORD),
                 values.get(LEASE_TTL));
     }
 

@@ -53,6 +53,12 @@ final class ClusterLinkOptions {
                     ValueTypes.file(),
                     "",
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
+    static final Setting<String> KEY_PASSWORD =
+            Setting.of(
+                    "cluster.link.private-key-password",
+                    ValueTypes.secret(),
+                    "",
+                    "The password of an encrypted key. Never shown.");
     static final Setting<Long> QUEUE =
             Setting.of(
                     "cluster.link.queue",
@@ -61,7 +67,7 @@ final class ClusterLinkOptions {
                     "The maximum size of the send queue for one peer.");
 
     static final List<Setting<?>> SETTINGS =
-            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, QUEUE);
+            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, KEY_PASSWORD, QUEUE);
 
     private ClusterLinkOptions() {}
 
@@ -73,6 +79,7 @@ final class ClusterLinkOptions {
                 values.get(CA).orElse(null),
                 values.get(CERTIFICATE).orElse(null),
                 values.get(KEY).orElse(null),
+                values.get(KEY_PASSWORD).isEmpty() ? null : values.get(KEY_PASSWORD),
                 values.get(QUEUE));
     }
 

@@ -85,6 +85,7 @@ public record ClusterSettings(
             @Nullable Path ca,
             @Nullable Path certificate,
             @Nullable Path privateKey,
+            @Nullable String privateKeyPassword,
             Duration leaseTtl) {
         /** Omits the password, because records are logged. */
         @Override
@@ -107,7 +108,14 @@ public record ClusterSettings(
             @Nullable Path ca,
             @Nullable Path certificate,
             @Nullable Path privateKey,
-            long queue) {}
+            @Nullable String privateKeyPassword,
+            long queue) {
+        /** Omits the password, because records are logged. */
+        @Override
+        public String toString() {
+            return "Link[host=" + host + ", port=" + port + ", certificate=" + certificate + "]";
+        }
+    }
 
     /** How long this node waits for its peers. */
     public record Timeouts(

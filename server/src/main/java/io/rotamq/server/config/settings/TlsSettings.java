@@ -1,5 +1,8 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.formats.tls.TlsRuntime;
+import io.rotamq.server.config.parser.CipherSuitesType;
+import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param privateKeyPassword null if the key is not encrypted
  * @param clientCa the PEM file with the CA certificates that verify clients; null for none
  * @param versions the accepted TLS versions, at least one
+ * @param ciphers the accepted cipher suites, the preferred one first; empty for the default
  * @param reloadInterval how often the files are checked for changes; zero for never
  */
 public record TlsSettings(
@@ -28,6 +32,7 @@ public record TlsSettings(
         @Nullable Path clientCa,
         ClientCertificate clientCertificate,
         List<TlsVersion> versions,
+        List<String> ciphers,
         Duration reloadInterval) {
 
     /** Whether clients are asked for a certificate, and whether one is required. */
@@ -52,6 +57,11 @@ public record TlsSettings(
         @Override
         public String spelling() {
             return spelling;
+        }
+
+        /** The suites of TLS 1.3 name no key exchange. */
+        boolean uses(String suite) {
+            return suite.contains("_WITH_") == (this == V1_2);
         }
     }
 
@@ -93,13 +103,22 @@ public record TlsSettings(
                     ValueTypes.choices(TlsVersion.class),
                     "TLSv1.2,TLSv1.3",
                     "The accepted TLS versions.");
+    static final Setting<List<String>> CIPHERS =
+            Setting.of(
+                    "tls.ciphers",
+                    new CipherSuitesType(),
+                    "",
+                    "The only accepted cipher suites, of both TLS versions, the preferred one"
+                            + " first. Empty: AES and ChaCha20 with ECDHE, then AES with RSA key"
+                            + " exchange for old devices.");
     static final Setting<Duration> RELOAD_INTERVAL =
             Setting.of(
                     "tls.reload-interval",
                     NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
                     "30s",
-                    "How often the certificate, key and CA files are checked for changes, which"
-                            + " apply to new connections. 0: never.");
+                    "How often the certificate, key and CA files are checked for changes. They"
+                            + " apply to new connections, and clients of a CA that was removed are"
+                            + " disconnected. 0: never.");
 
     static final Section SECTION =
             new Section(
@@ -112,9 +131,10 @@ public record TlsSettings(
                             CLIENT_CA,
                             CLIENT_CERTIFICATE,
                             VERSIONS,
+                            CIPHERS,
                             RELOAD_INTERVAL));
 
-    static TlsSettings of(Values values) {
+    static TlsSettings of(Values values) throws ConfigurationException {
         String password = values.get(PRIVATE_KEY_PASSWORD);
         return new TlsSettings(
                 values.get(CERTIFICATE).orElse(null),
@@ -123,7 +143,37 @@ public record TlsSettings(
                 values.get(CLIENT_CA).orElse(null),
                 values.get(CLIENT_CERTIFICATE),
                 values.get(VERSIONS),
+                ciphers(values),
                 values.get(RELOAD_INTERVAL));
+    }
+
+    /** Those of the listed suites that this runtime has. */
+    private static List<String> ciphers(Values values) throws ConfigurationException {
+        List<String> listed = values.get(CIPHERS);
+        if (listed.isEmpty()) {
+            return listed;
+        }
+        List<String> offered = TlsRuntime.cipherSuites();
+        listed.stream()
+                .filter(suite -> !offered.contains(suite))
+                .forEach(suite -> values.warn(CIPHERS, suite + " is not available; remove it"));
+        List<String> usable = listed.stream().filter(offered::contains).toList();
+        List<TlsVersion> versions = values.get(VERSIONS);
+        List<TlsVersion> served =
+                versions.stream().filter(each -> usable.stream().anyMatch(each::uses)).toList();
+        if (served.isEmpty()) {
+            throw values.conflict(
+                    CIPHERS,
+                    "none of these is available with tls.versions; choose from "
+                            + String.join(", ", offered));
+        }
+        if (served.size() < versions.size()) {
+            values.warn(
+                    CIPHERS,
+                    "has suites of %1$s only, so no other version is accepted; add one, or write tls.versions: %1$s"
+                            .formatted(served.getFirst().spelling()));
+        }
+        return usable;
     }
 
     /** Omits the password, because records are logged. */

@@ -1,6 +1,6 @@
 package io.rotamq.server.security.external;
 
-import io.rotamq.cluster.tls.PemFiles;
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.config.settings.HttpSettings;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -10,18 +10,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +37,7 @@ public final class HttpCaller {
         // The default pool starts a thread per call in progress, which would crowd out the shards.
         builder.executor(Thread::startVirtualThread);
         if (settings.ca() != null) {
-            builder.sslContext(trusting(settings.ca()));
+            builder.sslContext(PemReader.trusting(settings.ca()));
         }
         this.http = builder.build();
         this.timeout = settings.timeout();
@@ -108,23 +102,5 @@ public final class HttpCaller {
                             + maxBytes / 1024
                             + " KiB";
         };
-    }
-
-    private static SSLContext trusting(Path ca) throws IOException {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate certificate : PemFiles.certificates(ca)) {
-                store.setCertificateEntry("ca" + store.size(), certificate);
-            }
-            TrustManagerFactory trust =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("security.http.ca: " + e.getMessage(), e);
-        }
     }
 }

@@ -1,4 +1,4 @@
-package io.rotamq.cluster.tls;
+package io.rotamq.formats.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
