@@ -252,8 +252,8 @@ public final class ConnectHandler {
     private void open(Connect connect, Login login, ClientConnection client, boolean acquired) {
         String clientId = login.identity().clientId();
         long since = loop.storage().written();
-        long expiry = policy.expiry(connect);
         boolean isNew = connect.cleanStart() || sessions.find(clientId) == null;
+        long expiry = expiry(connect, clientId, isNew);
         ReasonCode noRoom =
                 connect.version().isV5()
                         ? ReasonCode.QUOTA_EXCEEDED
@@ -297,6 +297,17 @@ public final class ConnectHandler {
         } else {
             accept(connect, connack, client);
         }
+    }
+
+    /** A session that is only offered must not keep a worker from emptying a full disk. */
+    private long expiry(Connect connect, String clientId, boolean isNew) {
+        long expiry = policy.expiry(connect);
+        boolean offered = expiry > connect.properties().sessionExpiry();
+        return offered
+                        && (!clientId.equals(connect.clientId())
+                                || isNew && !loop.storage().canStore())
+                ? 0
+                : expiry;
     }
 
     private void acceptAfterCommit(Connect connect, Connack connack, ClientConnection client) {

@@ -1,6 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.lifecycle.ReplaceableSessions;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
@@ -47,7 +48,9 @@ final class ConnectPolicy {
     /** The granted Session Expiry Interval, in seconds. */
     long expiry(Connect connect) {
         long cap = settings.sessions().maximumExpiry();
-        return Math.min(connect.properties().sessionExpiry(), cap);
+        long requested = connect.properties().sessionExpiry();
+        boolean offered = requested == 0 && ReplaceableSessions.isWanted(connect, routes);
+        return Math.min(offered ? ReplaceableSessions.EXPIRY : requested, cap);
     }
 
     @Nullable Refusal check(Connect connect) {

@@ -43,6 +43,10 @@ public final class SessionFactory {
         return entry;
     }
 
+    Routes routes() {
+        return routes;
+    }
+
     boolean hasMemory() {
         return !memory.isExhausted() && !port.memory().isExhausted();
     }

@@ -9,6 +9,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.HashMap;
@@ -110,7 +111,10 @@ public final class SessionLifecycle {
         if (previous != null) {
             previous.keepsClientId = true;
             takeOver(previous, "from " + login.identity().connection().remoteAddress());
-            if (cleanStart) {
+            if (cleanStart
+                    || Member.isReplaceable(clientId)
+                            && ReplaceableSessions.hasLostItsPlace(
+                                    previous.session(), factory.routes())) {
                 end(previous);
             }
             previous.keepsClientId = false;
@@ -222,10 +226,27 @@ public final class SessionLifecycle {
 
     private void scheduleExpiry(SessionEntry entry, long elapsed) {
         long expiry = entry.session().expiryInterval();
-        if (expiry != Session.NEVER) {
-            entry.expiryTimer =
-                    loop.schedule(loop.now() + expiry * 1_000 - elapsed, () -> end(entry));
+        long deadline = loop.now() + expiry * 1_000 - elapsed;
+        if (Member.isReplaceable(entry.clientId())) {
+            endWhenRedundant(entry, deadline);
+        } else if (expiry != Session.NEVER) {
+            entry.expiryTimer = loop.schedule(deadline, () -> end(entry));
         }
+    }
+
+    private void endWhenRedundant(SessionEntry entry, long deadline) {
+        Runnable check =
+                () -> {
+                    if (loop.now() >= deadline
+                            || ReplaceableSessions.isRedundant(entry.session(), factory.routes())) {
+                        end(entry);
+                    } else {
+                        endWhenRedundant(entry, deadline);
+                    }
+                };
+        entry.expiryTimer =
+                loop.schedule(
+                        Math.min(deadline, loop.now() + ReplaceableSessions.CHECK_MILLIS), check);
     }
 
     /** Adds a recovered session, offline and without timers. */

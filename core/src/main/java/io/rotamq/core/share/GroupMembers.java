@@ -53,8 +53,10 @@ public final class GroupMembers {
     private int otherMembers(String clientId) {
         int others = 0;
         for (int i = 0; i < group.roster().size(); i++) {
-            Recipient other = group.roster().member(i).recipient();
-            others += other.isPlaceholder() || other.clientId().equals(clientId) ? 0 : 1;
+            Member member = Member.of(group.roster().member(i));
+            Recipient other = member.recipient();
+            boolean vacant = other.isPlaceholder() || member.isReplaceable() && !other.isOnline();
+            others += vacant || other.clientId().equals(clientId) ? 0 : 1;
         }
         return others;
     }

@@ -11,14 +11,19 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.workload.JobTimes;
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One session's subscription in a group. The grant is replaced when the client subscribes again.
  */
 public final class Member extends Candidate {
+    private static final Pattern REPLACEABLE = Pattern.compile("work-[0-9a-f]{16}");
+
     private final Group group;
+    private final boolean replaceableId;
     private final Tally tally = new Tally();
     private final JobTimes jobTimes = new JobTimes();
     private volatile boolean left;
@@ -32,6 +37,7 @@ public final class Member extends Candidate {
     public Member(Group group, Recipient recipient, Grant grant) {
         super(recipient, grant);
         this.group = group;
+        replaceableId = isReplaceable(recipient.clientId());
         if (recipient.isLocal()) {
             // Holds from the first message on; another node enforces it for its own members.
             limit().set(group.settings().get(GroupOption.MAX_INFLIGHT));
@@ -122,7 +128,22 @@ public final class Member extends Candidate {
 
     @Override
     public boolean queuesWhileOffline() {
-        return groupQueuesOffline() && recipient().isPersistent();
+        return groupQueuesOffline() && recipient().isPersistent() && !replaceableId;
+    }
+
+    /**
+     * Whether its session is only there to keep the group. While offline, such a member has neither
+     * a share of the messages nor a place under the member limit.
+     */
+    @Internal
+    public boolean isReplaceable() {
+        return replaceableId && recipient().isPersistent();
+    }
+
+    /** The identifier marks such a session, so every node knows it, also after a restart. */
+    @Internal
+    public static boolean isReplaceable(String clientId) {
+        return clientId.startsWith("work-") && REPLACEABLE.matcher(clientId).matches();
     }
 
     /** Whether the group's policy queues messages for offline members. */

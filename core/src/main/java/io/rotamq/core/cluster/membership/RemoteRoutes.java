@@ -193,6 +193,7 @@ public final class RemoteRoutes {
                         KeyFilter.of(record.keys()),
                         member -> {
                             session.member(member);
+                            member.joined(joined);
                             member.onlineSince(since);
                             session.syncWindow();
                             member.group().members().admit(member, Peers.position(peer, joined));

@@ -1,0 +1,96 @@
+package io.rotamq.core.lifecycle;
+
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.UserProperty;
+
+/**
+ * The sessions of workers that have a new client identifier at every start. Such a session only
+ * keeps a plain group, and so its backlog, while no worker runs. It ends as soon as another does
+ * that, so that restarts leave no sessions behind. See {@link Member#isReplaceable}.
+ */
+@Internal
+public final class ReplaceableSessions {
+    /** The user property of CONNECT that asks for one. Its value is the group to be joined. */
+    public static final String PROPERTY = "rotamq-keep-group";
+
+    /** The Session Expiry Interval that is granted, in seconds. */
+    public static final long EXPIRY = 24 * 3_600;
+
+    /** How often an offline one is checked. */
+    static final long CHECK_MILLIS = 1_000;
+
+    private ReplaceableSessions() {}
+
+    /** Whether the client asks for one, and its group needs it: a durable group keeps itself. */
+    public static boolean isWanted(Connect connect, Routes routes) {
+        for (UserProperty property : connect.properties().userProperties()) {
+            if (property.name().equals(PROPERTY)) {
+                return Member.isReplaceable(connect.clientId())
+                        && !routes.sources().feeds(property.value());
+            }
+        }
+        return false;
+    }
+
+    /** Whether an offline one can end without loss. */
+    static boolean isRedundant(Session session, Routes routes) {
+        return session.subscriptions().stream()
+                .map(Subscription::member)
+                .allMatch(member -> member != null && isRedundant(member, routes));
+    }
+
+    /** Whether others have filled one of its groups, so that it must ask to join again. */
+    static boolean hasLostItsPlace(Session session, Routes routes) {
+        for (Subscription subscription : session.subscriptions()) {
+            Member member = subscription.member();
+            if (member != null
+                    && !member.group()
+                            .members()
+                            .accepts(session.clientId(), isDurable(member.group(), routes))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The latest to join never yields, so two that stop together on different nodes cannot each
+     * rely on the other. One must be online, since the latest may be about to expire.
+     */
+    private static boolean isRedundant(Member member, Routes routes) {
+        Group group = member.group();
+        if (isDurable(group, routes)) {
+            return group.pending() == 0;
+        }
+        Roster roster = group.roster();
+        boolean later = false;
+        boolean online = false;
+        for (int i = 0; i < roster.size() && !(later && online); i++) {
+            Member other = Member.of(roster.member(i));
+            if (other.isReplaceable()) {
+                later |= joinedBefore(member, other);
+                online |= other.recipient().isOnline();
+            }
+        }
+        return later && online;
+    }
+
+    /** In a cluster, by the registry's order, on which all nodes agree. */
+    private static boolean joinedBefore(Member member, Member other) {
+        if (member.joined() == other.joined() && other.recipient().isLocal()) {
+            return member.position() < other.position();
+        }
+        return member.joined() > 0 && member.joined() < other.joined();
+    }
+
+    private static boolean isDurable(Group group, Routes routes) {
+        return routes.sources().feeds(group.toString());
+    }
+}
