@@ -52,7 +52,13 @@ class FallbackTest {
     void saysWhatItCannotDoAndRetriesByItselfInOrder() throws IOException {
         try (var endpoint = new ScriptedEndpoint((request, _) -> Integer.parseInt(request.body()));
                 var work =
-                        new RunningWork(port, filter, "-c4", "--max-attempts=2", endpoint.option())
+                        new RunningWork(
+                                        port,
+                                        filter,
+                                        "-c4",
+                                        "--order=key",
+                                        "--max-attempts=2",
+                                        endpoint.option())
                                 .awaitSubscribed()) {
             List.of("500", "400", "200")
                     .forEach(status -> publisher.publish(topic + "/a", status, 1));
@@ -61,12 +67,16 @@ class FallbackTest {
             assertThat(work.requestStop().exitStatus()).isZero();
             assertThat(endpoint.bodies()).containsExactly("500", "500", "400", "200");
             assertThat(work.log())
-                    .contains(
-                            "no explicit settlement",
-                            "cannot be extended",
-                            "without --client-id",
-                            "1 done, 1 retried, 2 dead")
+                    .contains("1 done, 1 retried, 2 dead")
                     .doesNotContain("trying again");
+            String[] limits = {
+                "no explicit settlement", "cannot be extended", "without --client-id"
+            };
+            if (port == mosquitto.port) {
+                assertThat(work.log()).contains(limits);
+            } else {
+                assertThat(work.log()).doesNotContain(limits);
+            }
         }
     }
 
@@ -106,6 +116,8 @@ class FallbackTest {
                                         port,
                                         filter,
                                         "--prefetch=5",
+                                        "--client-id=" + topic,
+                                        "--session-expiry=0",
                                         "--status-interval=50ms",
                                         endpoint.option())
                                 .awaitSubscribed()) {

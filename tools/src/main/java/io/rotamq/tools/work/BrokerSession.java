@@ -6,15 +6,15 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.netty.handler.codec.mqtt.MqttQoS;
-import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
-import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.tools.work.handler.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,15 +26,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection from CONNECT to its end: subscribes with explicit settlement or falls back, passes
- * deliveries to the dispatcher, and drains. Used on the event loop only.
+ * One connection from CONNECT to its end: passes deliveries to the dispatcher and their results to
+ * the broker, and leaves without cost to the jobs at a stop or pause. Used on the event loop only.
  */
-final class BrokerSession implements Connection.Listener {
-    /** For SUBSCRIBE and UNSUBSCRIBE; settlements use the higher ones. */
-    static final int CONTROL_PACKET_ID = 1;
+final class BrokerSession implements Connection.Listener, Delivery.Owner {
+    /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
+    private static final String KEEP_GROUP = "rotamq-keep-group";
+
+    /** The method of an AUTH that renews the login, and the CONNACK property that offers it. */
+    private static final String RENEW_LOGIN = "rotamq-renew-login";
 
     private static final int HANDSHAKE_SECONDS = 20;
-    private static final int NOT_DURABLE = 0x83;
+    private static final int CLOSE_SECONDS = 1;
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long URGENT_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int REAUTHENTICATE = 0x19;
     private static final int SESSION_TAKEN_OVER = 0x8E;
 
     /** Reason codes of CONNACK and SUBACK with which the broker says "not now". */
@@ -43,6 +49,8 @@ final class BrokerSession implements Connection.Listener {
     /** How a connection ended. */
     enum Kind {
         DRAINED,
+        /** The runner has left, to give its jobs back while it is paused. */
+        PAUSED,
         LOST,
         /** Retrying will not help, unless someone changes the broker or the options. */
         REFUSED,
@@ -57,35 +65,50 @@ final class BrokerSession implements Connection.Listener {
     private final WorkSettings settings;
     private final Dispatcher dispatcher;
     private final WorkStatus status;
-    private final Consumer<@Nullable String> onSubscribed;
+    private final Consumer<Subscription> onSubscribed;
 
-    /** A resumed session delivers before SUBACK says how to settle. */
+    /** Deliveries that wait for SUBACK to say how to settle them. */
     private final List<MqttPublishMessage> early = new ArrayList<>();
 
     private @Nullable Connection connection;
-    private @Nullable Settlements settlements;
+    private @Nullable Accepted accepted;
+    private @Nullable Terms terms;
     private @Nullable Future<?> timer;
 
-    /** Why jobs are not settled explicitly; null if they are. */
-    private @Nullable String fallback;
+    /** Set once the runner has begun to leave. */
+    private @Nullable Kind leaving;
 
-    private boolean subscribed;
+    /** How long the broker keeps the session; 0 before CONNACK. Read by any thread. */
+    volatile long sessionSeconds;
+
+    private long refreshedAt = System.nanoTime();
+    private long streamSeenAt = System.nanoTime() - URGENT_REFRESH_NANOS;
     private boolean flushScheduled;
     private boolean reading = true;
     private int silentPings;
     private int unansweredPings;
+    private boolean unsubscribed;
     private boolean unsubscribing;
     private boolean finalPingSent;
+    private boolean disconnected;
+
+    /** The parts that depend on the CONNACK. */
+    private record Accepted(
+            Subscription subscription,
+            Publishes publishes,
+            Settlements settlements,
+            Replies replies,
+            boolean renewsLogins) {}
 
     /**
-     * @param onSubscribed told why the session falls back to PUBACK, or null
+     * @param onSubscribed called at the first SUBACK, and when the group has become durable
      */
     BrokerSession(
             EventLoop loop,
             WorkSettings settings,
             Dispatcher dispatcher,
             WorkStatus status,
-            Consumer<@Nullable String> onSubscribed) {
+            Consumer<Subscription> onSubscribed) {
         this.loop = loop;
         this.settings = settings;
         this.dispatcher = dispatcher;
@@ -93,20 +116,27 @@ final class BrokerSession implements Connection.Listener {
         this.onSubscribed = onSubscribed;
     }
 
-    void start(Connection opened, Endpoint endpoint) {
+    /**
+     * @param resume whether a broker has granted this runner a session before
+     */
+    void start(Connection opened, Endpoint endpoint, boolean resume) {
         connection = opened;
         WorkSettings.Client client = settings.client();
-        send(
+        MqttMessage connect =
                 Packets.connect(
                         endpoint,
                         client.id(),
-                        !client.persistent(),
+                        !client.persistent() && !resume,
                         client.sessionExpirySeconds(),
                         settings.jobs().window(),
-                        client.keepAliveSeconds()));
+                        client.keepAliveSeconds());
+        if (client.ownId() && settings.isShared()) {
+            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, settings.filter()));
+        }
+        send(connect);
         loop.schedule(
                 () -> {
-                    if (!subscribed) {
+                    if (terms == null) {
                         end(Kind.LOST, "no answer within " + HANDSHAKE_SECONDS + " s");
                     }
                 },
@@ -124,7 +154,8 @@ final class BrokerSession implements Connection.Listener {
             case CONNACK -> connected(packet);
             case SUBACK -> subscriptionAnswered(packet);
             case PUBLISH -> deliver((MqttPublishMessage) packet);
-            case PUBACK -> settlements().answered(packet);
+            case PUBACK -> accepted().publishes().answered(packet);
+            case AUTH -> loginAnswered(packet);
             case UNSUBACK -> unsubscribing = false;
             case PINGRESP -> unansweredPings--;
             case DISCONNECT ->
@@ -135,37 +166,66 @@ final class BrokerSession implements Connection.Listener {
                             reason(packet));
             default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
         }
-        continueDrain();
+        continueLeaving();
     }
 
     @Override
     public void closed(String cause) {
         boolean wrongPeer =
-                !subscribed
+                terms == null
                         && (cause.startsWith("TLS failed") && !cause.contains("timed out")
                                 || cause.contains("not valid MQTT"));
         end(wrongPeer ? Kind.REFUSED : Kind.LOST, cause);
     }
 
+    /** Replaces the token before it expires, so that running jobs keep their connection. */
+    void renewLogin(byte[] password) {
+        if (accepted != null && accepted.renewsLogins() && !ended.isDone()) {
+            MqttProperties properties = new MqttProperties();
+            properties.add(new StringProperty(MqttProperties.AUTHENTICATION_METHOD, RENEW_LOGIN));
+            properties.add(new BinaryProperty(MqttProperties.AUTHENTICATION_DATA, password));
+            send(
+                    MqttMessageBuilders.auth()
+                            .reasonCode((byte) REAUTHENTICATE)
+                            .properties(properties)
+                            .build());
+        }
+    }
+
     /** Stops taking jobs. The connection ends when those that it holds are drained. */
     void drain() {
-        if (!subscribed) {
+        if (terms == null) {
             end(Kind.DRAINED, "stopped");
-        } else if (!keepsSubscription()) {
-            unsubscribing = true;
-            send(Packets.unsubscribe(CONTROL_PACKET_ID, settings.filter()));
+        } else if (leaving == null) {
+            leaving = Kind.DRAINED;
         }
-        continueDrain();
+        continueLeaving();
     }
 
     /**
-     * The answer to a last PINGREQ shows that the broker has read all PUBACKs and sent all jobs.
+     * Begins to leave if the runner is paused and the broker can take its jobs back, and takes the
+     * next step if it is leaving. The answer to a last PINGREQ shows that the broker has read all
+     * PUBACKs and sent all jobs.
      */
-    void continueDrain() {
-        if (!status.draining || !subscribed || ended.isDone()) {
+    void continueLeaving() {
+        if (terms == null || disconnected || ended.isDone()) {
             return;
         }
-        if (unsubscribing || !dispatcher.isDrained() || !settlements().isConfirmed()) {
+        if (leaving == null && dispatcher.pause.isOn() && status.running == 0 && takesJobsBack()) {
+            leaving = Kind.PAUSED;
+            dispatcher.leaving(true);
+        }
+        if (leaving == null || accepted().subscription().isPending()) {
+            return;
+        }
+        if (!unsubscribed && !keepsSubscription()) {
+            unsubscribed = true;
+            unsubscribing = true;
+            send(Packets.unsubscribe(Subscription.PACKET_ID, settings.filter()));
+        }
+        if (unsubscribing
+                || leaving == Kind.DRAINED && !dispatcher.isDrained()
+                || !accepted().publishes().isConfirmed()) {
             finalPingSent = false;
         } else if (!finalPingSent) {
             finalPingSent = true;
@@ -177,10 +237,42 @@ final class BrokerSession implements Connection.Listener {
 
     /** Leaves normally, so that the broker returns the remaining jobs without blaming them. */
     void disconnect() {
-        if (settlements != null && !ended.isDone()) {
-            send(MqttMessageBuilders.disconnect().reasonCode((byte) 0).build());
+        if (terms == null) {
+            end(Kind.DRAINED, "stopped");
+        } else if (!disconnected && !ended.isDone()) {
+            accepted().settlements().releaseFinished();
+            boolean returns = terms.results() && (leaving == Kind.PAUSED || !unsubscribed);
+            send(
+                    MqttMessageBuilders.disconnect()
+                            .reasonCode((byte) 0)
+                            .properties(returns ? Settlements.result(Settlements.RETURN) : null)
+                            .build());
+            disconnected = true;
+            // Closing a socket with unread jobs resets it, which can lose the DISCONNECT.
+            loop.schedule(() -> closed("stopped"), CLOSE_SECONDS, TimeUnit.SECONDS);
         }
-        end(Kind.DRAINED, "stopped");
+    }
+
+    @Override
+    public void ended(Delivery delivery, Outcome outcome) {
+        if (ended.isDone()) {
+            return;
+        }
+        if (delivery.replyTo == null
+                || outcome instanceof Outcome.Retry && !delivery.isLastAttempt()) {
+            settle(delivery, outcome);
+        } else {
+            accepted().replies().reply(delivery, outcome, () -> settle(delivery, outcome));
+            limitReading();
+        }
+    }
+
+    @Override
+    public void handBack(Delivery delivery, Duration delay) {
+        if (!ended.isDone()) {
+            accepted().settlements().handBack(delivery, delay);
+            limitReading();
+        }
     }
 
     /** The packet's reason code, and its reason string if it has one. */
@@ -191,7 +283,11 @@ final class BrokerSession implements Connection.Listener {
 
     /** A plain group's backlog ends with its last subscription, so a lasting session keeps it. */
     private boolean keepsSubscription() {
-        return fallback != null && settings.client().persistent();
+        return !terms().explicit() && terms().persistent();
+    }
+
+    private boolean takesJobsBack() {
+        return terms().explicit() || terms().persistent() && terms().results();
     }
 
     private void connected(MqttMessage connAck) {
@@ -199,70 +295,57 @@ final class BrokerSession implements Connection.Listener {
             refused(connAck);
             return;
         }
-        settlements =
-                new Settlements(
-                        loop,
-                        this::send,
-                        dispatcher,
-                        status,
-                        Packets.property(connAck, MqttProperties.RECEIVE_MAXIMUM, 65_535));
         int keepAlive = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
         long period = 500L * (keepAlive > 0 ? keepAlive : settings.client().keepAliveSeconds());
         timer = loop.scheduleWithFixedDelay(this::keepAlive, period, period, MILLISECONDS);
-        if (!settings.isShared()) {
-            fallback =
-                    "the filter does not start with $share/ (did the shell expand it?), so every"
-                            + " runner gets every message";
-        } else if (!"explicit"
-                .equals(Packets.userProperties(connAck).get(Delivery.SETTLE_PROPERTY))) {
-            fallback = "the broker does not offer it";
-        }
-        subscribe();
+        sessionSeconds =
+                Integer.toUnsignedLong(
+                        Packets.property(
+                                connAck,
+                                MqttProperties.SESSION_EXPIRY_INTERVAL,
+                                settings.client().sessionExpirySeconds()));
+        Publishes publishes =
+                new Publishes(
+                        this::send,
+                        Packets.property(connAck, MqttProperties.RECEIVE_MAXIMUM, 65_535));
+        accepted =
+                new Accepted(
+                        new Subscription(settings, connAck, sessionSeconds > 0, this::send),
+                        publishes,
+                        new Settlements(loop, this::send, publishes, dispatcher, status),
+                        new Replies(publishes, status, settings.jobs().reply().maxBytes(), connAck),
+                        Packets.userProperties(connAck).containsKey(RENEW_LOGIN));
     }
 
-    private void subscribe() {
-        MqttProperties properties = new MqttProperties();
-        if (fallback == null) {
-            properties.add(new UserProperty("settle", "explicit"));
+    private void loginAnswered(MqttMessage auth) {
+        String refusal = Packets.text(auth, MqttProperties.REASON_STRING);
+        if (refusal != null) {
+            status.log("the broker did not take the new password: " + refusal);
         }
-        settings.client()
-                .keyFilters()
-                .forEach(glob -> properties.add(new UserProperty("key-filter", glob)));
-        // A retained message would run again after every reconnect.
-        MqttSubscriptionOption option =
-                new MqttSubscriptionOption(
-                        MqttQoS.AT_LEAST_ONCE,
-                        false,
-                        false,
-                        RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
-        send(
-                MqttMessageBuilders.subscribe()
-                        .messageId(CONTROL_PACKET_ID)
-                        .addSubscription(settings.filter(), option)
-                        .properties(properties)
-                        .build());
     }
 
     private void subscriptionAnswered(MqttMessage subAck) {
-        int code = Packets.reasonCode(subAck);
-        if (code == NOT_DURABLE && fallback == null) {
-            fallback =
-                    Objects.requireNonNullElse(
-                            Packets.text(subAck, MqttProperties.REASON_STRING),
-                            "the group is not durable");
-            subscribe();
-        } else if (code >= Packets.FAILURE) {
-            refused(subAck);
-        } else if (code == 0) {
-            end(Kind.REFUSED, "the broker grants only QoS 0, at which a failure loses jobs");
-        } else {
-            subscribed = true;
-            status.subscribed = true;
-            status.explicit = fallback == null;
-            onSubscribed.accept(fallback);
-            early.forEach(this::deliver);
-            early.clear();
+        Subscription subscription = accepted().subscription();
+        if (!subscription.answered(subAck)) {
+            if (Packets.reasonCode(subAck) == 0) {
+                end(Kind.REFUSED, "the broker grants only QoS 0, at which a failure loses jobs");
+            } else {
+                refused(subAck);
+            }
+            return;
         }
+        Terms before = terms;
+        terms = subscription.terms();
+        if (terms == null) {
+            return;
+        }
+        if (before == null || before.explicit() != terms.explicit()) {
+            status.subscribed = true;
+            status.explicit = terms.explicit();
+            onSubscribed.accept(subscription);
+        }
+        early.forEach(this::submit);
+        early.clear();
     }
 
     private void refused(MqttMessage packet) {
@@ -272,28 +355,57 @@ final class BrokerSession implements Connection.Listener {
     }
 
     private void deliver(MqttPublishMessage publish) {
-        if (!subscribed) {
+        if (terms == null || !early.isEmpty() || awaitsNewTerms(publish)) {
             early.add(publish);
-        } else if (!status.draining || !keepsSubscription() || Packets.packetId(publish) == 0) {
-            Delivery delivery =
-                    new Delivery(
-                            publish, fallback == null, settings.jobs().order(), this::jobEnded);
-            settlements().received(delivery);
-            dispatcher.submit(delivery);
-            limitReading();
+        } else {
+            submit(publish);
         }
     }
 
-    private void jobEnded(Delivery delivery, Outcome outcome) {
-        if (!ended.isDone()) {
-            settlements().settle(delivery, outcome);
-            limitReading();
+    /** A group's type and limits can change, and a plain one can be made durable. */
+    private boolean awaitsNewTerms(MqttMessage publish) {
+        if (!terms().results()) {
+            return false;
         }
+        long now = System.nanoTime();
+        boolean madeDurable = !terms().explicit() && Delivery.isFromStream(publish);
+        // A publisher can imitate a stream's properties, so they do not always cost a round trip.
+        boolean urgent = madeDurable && now - streamSeenAt > URGENT_REFRESH_NANOS;
+        if (leaving == null && (urgent || now - refreshedAt > REFRESH_NANOS)) {
+            refreshedAt = now;
+            streamSeenAt = urgent ? now : streamSeenAt;
+            accepted().subscription().refresh();
+        }
+        return madeDurable && accepted().subscription().isPending();
+    }
+
+    private void submit(MqttPublishMessage publish) {
+        if (disconnected
+                || leaving != null && keepsSubscription() && Packets.packetId(publish) != 0) {
+            return; // it goes back with the connection
+        }
+        Delivery delivery = new Delivery(publish, terms(), settings.jobs(), this);
+        String refused = delivery.refusedResponseTopic();
+        if (refused != null) {
+            status.failedReplies.incrementAndGet();
+            status.log("cannot reply to " + delivery + ": --reply does not allow " + refused);
+        }
+        accepted().settlements().received(delivery);
+        dispatcher.submit(delivery);
+        limitReading();
+    }
+
+    private void settle(Delivery delivery, Outcome outcome) {
+        accepted().settlements().settle(delivery, outcome);
+        limitReading();
     }
 
     /** Receive Maximum does not limit messages that were published at QoS 0. */
     private void limitReading() {
-        boolean room = fallback == null || settlements().unsettled() <= settings.jobs().window();
+        boolean room =
+                terms().explicit()
+                        || !accepted().publishes().isConfirmed()
+                        || accepted().settlements().unsettled() <= settings.jobs().window();
         if (room != reading && connection != null) {
             reading = room;
             connection.setReading(room);
@@ -315,6 +427,9 @@ final class BrokerSession implements Connection.Listener {
 
     /** The packets of one turn of the event loop share a system call. */
     private void send(MqttMessage packet) {
+        if (disconnected) {
+            return;
+        }
         Connection open = Objects.requireNonNull(connection);
         open.write(packet);
         if (!flushScheduled) {
@@ -327,8 +442,12 @@ final class BrokerSession implements Connection.Listener {
         }
     }
 
-    private Settlements settlements() {
-        return Objects.requireNonNull(settlements, "a packet came before CONNACK");
+    private Accepted accepted() {
+        return Objects.requireNonNull(accepted, "a packet came before CONNACK");
+    }
+
+    private Terms terms() {
+        return Objects.requireNonNull(terms);
     }
 
     private void end(Kind kind, String cause) {
@@ -339,21 +458,22 @@ final class BrokerSession implements Connection.Listener {
         if (timer != null) {
             timer.cancel(false);
         }
-        if (settlements != null) {
+        if (accepted != null) {
             // Jobs that the broker may have dropped with the session run on: a repeat beats a loss.
             dispatcher.abandon(
-                    settlements.close().stream()
-                            .filter(
-                                    each ->
-                                            each.settleTopic != null
-                                                    || each.packetId != 0
-                                                            && settings.client().persistent())
+                    accepted.settlements().close().stream()
+                            .filter(Delivery::isKeptByBroker)
                             .toList());
         }
+        dispatcher.leaving(false);
         if (connection != null) {
             connection.flush();
             connection.close();
         }
-        ended.complete(new End(kind, cause, subscribed));
+        ended.complete(
+                new End(
+                        disconnected ? Objects.requireNonNullElse(leaving, Kind.DRAINED) : kind,
+                        cause,
+                        terms != null));
     }
 }

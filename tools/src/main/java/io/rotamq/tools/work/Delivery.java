@@ -8,11 +8,14 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.tools.work.handler.Job;
 import io.rotamq.tools.work.handler.Outcome;
+import io.rotamq.tools.work.handler.TraceContext;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,59 +38,137 @@ final class Delivery {
     /** Deliveries with equal keys run one after another. */
     final Object key;
 
-    /** Told how the job ended: done, dead, or a retry that is the broker's to make. */
-    final BiConsumer<Delivery, Outcome> onEnd;
+    /** Those in force when it arrived. */
+    final Terms terms;
+
+    final Owner owner;
+
+    /** Null unless it is a request that the runner answers. */
+    final Replies.@Nullable Address replyTo;
 
     /** Runs that failed and were retried by the runner. */
     int failures;
 
-    /** Set when the broker no longer counts the job as this runner's. */
-    boolean abandoned;
-
-    /** How often the handler was unavailable for this job while others succeeded. */
-    int refusals;
-
-    /** The number of runs that had started when that last happened. */
-    long runsAtLastRefusal = Long.MAX_VALUE;
+    /** Set when the dispatcher has finished with the job, or the broker has taken it back. */
+    boolean released;
 
     private final byte[] payload;
     private final Map<String, String> metadata = new HashMap<>();
+    private final @Nullable TraceContext trace;
+    private final WorkSettings.Jobs settings;
 
-    /**
-     * @param explicit whether the broker granted explicit settlement. Otherwise a settlement topic
-     *     is the publisher's invention, and the runner must not publish to it.
-     */
-    Delivery(
-            MqttPublishMessage publish,
-            boolean explicit,
-            WorkSettings.Order order,
-            BiConsumer<Delivery, Outcome> onEnd) {
-        this.onEnd = onEnd;
+    /** The attempt that this delivery is, by the broker's count. */
+    private final int firstAttempt;
+
+    /** Whether jobs of its key may be waiting here, and would overtake it if it went back. */
+    private final boolean orderedHere;
+
+    /** The connection that a delivery came on. */
+    interface Owner {
+        /** The job is done or dead, or its retry is the broker's to make. */
+        void ended(Delivery delivery, Outcome outcome);
+
+        /** The job goes back without an attempt, to come again after the delay. */
+        void handBack(Delivery delivery, Duration delay);
+    }
+
+    Delivery(MqttPublishMessage publish, Terms terms, WorkSettings.Jobs settings, Owner owner) {
+        this.terms = terms;
+        this.settings = settings;
+        this.owner = owner;
         packetId = Packets.packetId(publish);
         payload = ByteBufUtil.getBytes(publish.payload());
         String topic = publish.variableHeader().topicName();
         Map<String, String> properties = Packets.userProperties(publish);
-        String settle = explicit ? properties.remove(SETTLE_PROPERTY) : null;
+        // Without explicit settlement, a settlement topic is the publisher's invention.
+        String settle = terms.explicit() ? properties.remove(SETTLE_PROPERTY) : null;
         settleTopic = settle != null && settle.startsWith("$SYS/settle/") ? settle : null;
-        String timeout = settleTopic == null ? null : properties.remove("ack-timeout-ms");
-        ackTimeoutMillis = timeout == null ? 0 : millis(timeout);
+        ackTimeoutMillis = settleTopic == null ? 0 : number(properties.remove("ack-timeout-ms"));
+        boolean counted = settleTopic == null && terms.results();
+        firstAttempt =
+                counted ? Math.clamp(number(properties.remove("rotamq-attempt")), 1, 1 << 30) : 1;
         metadata.put("topic", topic);
         readStreamPosition(properties);
-        readMessageProperties(publish, properties);
+        replyTo = readMessageProperties(publish, properties);
+        trace = TraceContext.of(properties);
+        WorkSettings.Order order = order();
         key =
                 switch (order) {
                     case KEY -> metadata.getOrDefault("key", topic);
                     case TOPIC -> topic;
-                    case NONE -> new Object();
+                    // By its id, a job at least does not overlap its own redelivery.
+                    case NONE -> metadata.containsKey("id") ? new Id(fingerprint()) : new Object();
                 };
+        boolean brokerOrders = terms.order() == Terms.Order.KEYS && settleTopic != null;
+        orderedHere =
+                order == WorkSettings.Order.TOPIC
+                        || order == WorkSettings.Order.KEY && !brokerOrders;
+    }
+
+    /** Equal to no key or topic. */
+    private record Id(Object value) {}
+
+    /** Whether the packet has the properties that a durable group adds to its jobs. */
+    static boolean isFromStream(MqttMessage publish) {
+        return !Packets.properties(publish).isEmpty()
+                && Packets.userProperties(publish).keySet().containsAll(STREAM_PROPERTIES);
     }
 
     /** The job for the next run. */
     Job job() {
         if (settleTopic == null) {
-            metadata.put("attempt", String.valueOf(failures + 1));
+            metadata.put("attempt", String.valueOf(firstAttempt + failures));
         }
-        return new Job(payload, metadata);
+        return new Job(payload, metadata, trace, replyTo == null ? 0 : settings.reply().maxBytes());
+    }
+
+    /** The Response Topic that {@code --reply} does not allow; null if there is none. */
+    @Nullable String refusedResponseTopic() {
+        return replyTo == null && settings.reply().isOn() ? metadata.get("response-topic") : null;
+    }
+
+    /** Equal for all deliveries of a job. Without an id, also for jobs that look the same. */
+    Object fingerprint() {
+        String id = metadata.get("id");
+        return id != null
+                ? id
+                : Objects.hash(
+                        metadata.get("topic"),
+                        metadata.get("properties"),
+                        metadata.get("correlation-data"),
+                        Arrays.hashCode(payload));
+    }
+
+    /** Whether the broker hands the job out again if the connection ends. */
+    boolean isKeptByBroker() {
+        return settleTopic != null || packetId != 0 && terms.persistent();
+    }
+
+    /** Whether a stop leaves it to the broker, which is quicker than finishing it. */
+    boolean goesBackAtStop() {
+        return settleTopic != null || isKeptByBroker() && terms.results();
+    }
+
+    /** Whether it can go back on its own, while the connection stays. */
+    boolean canGoBack() {
+        return terms.results() && packetId != 0 && !orderedHere;
+    }
+
+    boolean isRetriedByBroker() {
+        return settleTopic != null || canGoBack() && settings.maxAttempts() == 0;
+    }
+
+    /** The attempt that is running, or has just ended. */
+    int attempt() {
+        return settleTopic == null
+                ? firstAttempt + failures
+                : Math.clamp(number(metadata.get("attempt")), 1, Integer.MAX_VALUE);
+    }
+
+    /** Whether that is the last one, by the group's limit or the runner's own. */
+    boolean isLastAttempt() {
+        return terms.maxAttempts() > 0 && attempt() >= terms.maxAttempts()
+                || settleTopic == null && failures + 1 == settings.maxAttempts();
     }
 
     @Override
@@ -97,6 +178,16 @@ final class Delivery {
                 + (offset == null
                         ? ""
                         : " (partition " + metadata.get("partition") + ", offset " + offset + ")");
+    }
+
+    private WorkSettings.Order order() {
+        if (settings.order() != null) {
+            return settings.order();
+        }
+        return terms.order() == Terms.Order.DELIVERIES
+                        || terms.order() == Terms.Order.KEYS && metadata.containsKey("key")
+                ? WorkSettings.Order.KEY
+                : WorkSettings.Order.NONE;
     }
 
     private void readStreamPosition(Map<String, String> properties) {
@@ -111,16 +202,23 @@ final class Delivery {
         }
     }
 
-    private void readMessageProperties(MqttMessage publish, Map<String, String> properties) {
+    private Replies.@Nullable Address readMessageProperties(
+            MqttMessage publish, Map<String, String> properties) {
         put("content-type", Packets.text(publish, MqttProperties.CONTENT_TYPE));
-        put("response-topic", Packets.text(publish, MqttProperties.RESPONSE_TOPIC));
+        String responseTopic = Packets.text(publish, MqttProperties.RESPONSE_TOPIC);
+        put("response-topic", responseTopic);
+        byte[] correlation = null;
         if (Packets.properties(publish).getProperty(MqttProperties.CORRELATION_DATA)
                 instanceof BinaryProperty data) {
-            put("correlation-data", Base64.getEncoder().encodeToString(data.value()));
+            correlation = data.value();
+            put("correlation-data", Base64.getEncoder().encodeToString(correlation));
         }
         if (!properties.isEmpty()) {
             put("properties", JsonMapper.shared().writeValueAsString(properties));
         }
+        return responseTopic != null && settings.reply().allows(responseTopic)
+                ? new Replies.Address(responseTopic, correlation)
+                : null;
     }
 
     private void put(String name, @Nullable String value) {
@@ -129,11 +227,11 @@ final class Delivery {
         }
     }
 
-    private static long millis(String text) {
+    private static long number(@Nullable String text) {
         try {
-            return Math.max(0, Long.parseLong(text));
+            return text == null ? 0 : Math.max(0, Long.parseLong(text));
         } catch (NumberFormatException e) {
-            return 0; // the publisher's own property, in a group without a timeout
+            return 0; // the publisher's own property of that name
         }
     }
 }

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * keeps its key from its own redelivery. Used on the event loop only.
  */
 final class Dispatcher {
-    private static final long FIRST_PAUSE_MILLIS = 250;
-    private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final long MAX_BACK_OFF_SECONDS = 60;
-    private static final int MAX_REFUSALS = 3;
+
+    /** The most that an endpoint's Retry-After lengthens a pause to. */
+    private static final long MAX_REQUESTED_PAUSE_MILLIS = 60_000;
+
+    /** How long after an ambiguous failure another job may come to be compared with it. */
+    private static final long COMPARISON_MILLIS = 200;
 
     /** A signal to the process group can end a command before the runner has noticed its own. */
     private static final long SIGNAL_GRACE_MILLIS = 1_000;
@@ -38,6 +41,8 @@ final class Dispatcher {
     private final JobHandler handler;
     private final WorkSettings.Jobs settings;
     private final WorkStatus status;
+    private final Suspects suspects = new Suspects(System::nanoTime);
+    final Pause pause;
 
     /** The first delivery of each key is ready, running or waiting for a retry. */
     private final Map<Object, Deque<Delivery>> byKey = new HashMap<>();
@@ -45,16 +50,13 @@ final class Dispatcher {
     private final SequencedSet<Delivery> ready = new LinkedHashSet<>();
     private final Map<Delivery, Run> running = new HashMap<>();
     private int held;
-    private boolean paused;
     private boolean stopped;
-    private long pauseMillis;
-    private long runsStarted;
-    private long latestSuccessfulRun;
+    private boolean leaving;
     private Runnable onProgress = () -> {};
 
     private final class Run {
         final long started = System.nanoTime();
-        final long number = ++runsStarted;
+        final long number = suspects.nextRun();
         final boolean afterPause = status.pauseCause != null;
         final Execution execution;
         @Nullable Future<?> deadline;
@@ -70,9 +72,10 @@ final class Dispatcher {
         this.handler = handler;
         this.settings = settings;
         this.status = status;
+        pause = new Pause(loop, handler, status, this::pauseEnded);
     }
 
-    /** Sets what to call after each run. */
+    /** Sets what to call after each run, and when a pause begins. */
     void onProgress(Runnable action) {
         onProgress = action;
     }
@@ -93,11 +96,11 @@ final class Dispatcher {
      */
     void abandon(Collection<Delivery> deliveries) {
         for (Delivery delivery : deliveries) {
-            if (delivery.abandoned) {
+            if (delivery.released) {
                 continue;
             }
-            delivery.abandoned = true;
-            status.abandoned.incrementAndGet();
+            delivery.released = true;
+            (leaving ? status.returned : status.abandoned).incrementAndGet();
             Run run = running.get(delivery);
             if (run == null) {
                 release(delivery);
@@ -115,20 +118,29 @@ final class Dispatcher {
         running.values().forEach(run -> run.execution.stop().run());
     }
 
+    /** Set while a paused runner leaves the broker, so that it starts no job that goes back. */
+    void leaving(boolean now) {
+        leaving = now;
+    }
+
     /** Deliveries that are running or waiting. */
     int held() {
         return held;
     }
 
+    private void pauseEnded() {
+        suspects.beginRound();
+        startJobs();
+    }
+
     private void startJobs() {
         for (Iterator<Delivery> next = ready.iterator();
-                !paused
+                !pause.isOn()
                         && !stopped
                         && running.size() < settings.concurrency()
                         && next.hasNext(); ) {
             Delivery delivery = next.next();
-            // The broker takes these back, which is quicker than finishing them.
-            if (!status.draining || delivery.settleTopic == null) {
+            if (!(status.draining || leaving) || !delivery.goesBackAtStop()) {
                 next.remove();
                 start(delivery);
             }
@@ -141,8 +153,11 @@ final class Dispatcher {
     boolean isDrained() {
         return running.isEmpty()
                 && (stopped
-                        || byKey.values().stream()
-                                .allMatch(queue -> queue.element().settleTopic != null));
+                        || byKey.values().stream().allMatch(queue -> goesBack(queue.element())));
+    }
+
+    private boolean goesBack(Delivery delivery) {
+        return delivery.goesBackAtStop() || pause.isOn() && delivery.isKeptByBroker();
     }
 
     private void start(Delivery delivery) {
@@ -190,29 +205,45 @@ final class Dispatcher {
 
     private void finished(Delivery delivery, Run run, Outcome outcome) {
         running.remove(delivery);
-        if (delivery.abandoned) {
+        if (delivery.released) {
             release(delivery);
         } else if (outcome instanceof Outcome.Unavailable(String cause)) {
-            unavailable(delivery, cause);
+            ready.add(delivery);
+            pause.beginUnreachable(cause);
+        } else if (outcome instanceof Outcome.Ambiguous failure) {
+            if (suspects.failed(delivery.fingerprint(), run.number, failure)) {
+                judged(delivery, run, failure.ifJobsFault());
+            } else {
+                setAside(delivery, failure);
+            }
         } else if (status.draining && isSignalled(run, outcome)) {
-            // It waits again: a durable group takes it back, and otherwise the drain finishes it.
+            // It waits again: the broker takes it back, and otherwise the drain finishes it.
             status.log("interrupted " + delivery + "; the attempt does not count");
             retryLater(delivery, Duration.ZERO);
         } else {
-            status.runs.incrementAndGet();
-            status.runNanos.addAndGet(System.nanoTime() - run.started);
-            if (run.afterPause && !paused && status.pauseCause != null) {
-                status.pauseCause = null;
-                pauseMillis = 0;
-                status.log("resumed");
-            }
-            if (outcome instanceof Outcome.Done) {
-                latestSuccessfulRun = Math.max(latestSuccessfulRun, run.number);
-            }
-            end(delivery, run.timedOut && outcome instanceof Outcome.Retry ? timedOut() : outcome);
+            judged(
+                    delivery,
+                    run,
+                    run.timedOut && outcome instanceof Outcome.Retry ? timedOut() : outcome);
         }
         startJobs();
         onProgress.run();
+    }
+
+    /** The outcome is the job's own. */
+    private void judged(Delivery delivery, Run run, Outcome outcome) {
+        status.runs.incrementAndGet();
+        status.runNanos.addAndGet(System.nanoTime() - run.started);
+        if (run.afterPause || outcome instanceof Outcome.Done) {
+            pause.handlerWorks(run.afterPause);
+        }
+        if (outcome instanceof Outcome.Done) {
+            suspects.succeeded(run.number);
+            if (!suspects.isEmpty()) {
+                suspects.clear(delivery.fingerprint());
+            }
+        }
+        end(delivery, outcome);
     }
 
     private Outcome timedOut() {
@@ -222,13 +253,14 @@ final class Dispatcher {
 
     private void end(Delivery delivery, Outcome outcome) {
         if (outcome instanceof Outcome.Retry(String cause, Duration delay, _)) {
-            if (delivery.settleTopic == null && ++delivery.failures == settings.maxAttempts()) {
-                end(delivery, new Outcome.Dead(cause + ", in attempt " + delivery.failures));
+            if (!delivery.isRetriedByBroker() && delivery.isLastAttempt()) {
+                end(delivery, new Outcome.Dead(cause + ", in attempt " + delivery.attempt()));
                 return;
             }
             status.retried.incrementAndGet();
             status.log("retry " + delivery + ": " + cause);
-            if (delivery.settleTopic == null) {
+            if (!delivery.isRetriedByBroker()) {
+                delivery.failures++;
                 retryLater(delivery, delay);
                 return;
             }
@@ -239,7 +271,7 @@ final class Dispatcher {
             status.done.incrementAndGet();
         }
         release(delivery);
-        delivery.onEnd.accept(delivery, outcome);
+        delivery.owner.ended(delivery, outcome);
     }
 
     private void retryLater(Delivery delivery, @Nullable Duration delay) {
@@ -247,44 +279,51 @@ final class Dispatcher {
                 1000 * Math.min(MAX_BACK_OFF_SECONDS, 1L << Math.min(delivery.failures - 1, 30));
         loop.schedule(
                 () -> {
-                    if (!delivery.abandoned) {
+                    if (!delivery.released) {
                         ready.add(delivery);
                         startJobs();
                     }
                 },
-                delay == null ? backOff : Math.max(delay.toMillis(), FIRST_PAUSE_MILLIS),
+                delay == null ? backOff : Math.max(delay.toMillis(), Pause.FIRST_MILLIS),
                 MILLISECONDS);
     }
 
-    private void unavailable(Delivery delivery, String cause) {
-        // An endpoint that is shutting down still finishes older runs, so those prove nothing.
-        delivery.refusals += latestSuccessfulRun > delivery.runsAtLastRefusal ? 1 : 0;
-        delivery.runsAtLastRefusal = runsStarted;
-        if (delivery.refusals >= MAX_REFUSALS) {
-            // Other jobs keep succeeding, so this one is at fault and must not keep pausing them.
-            delivery.refusals = 0;
-            end(delivery, new Outcome.Retry(cause, null));
+    /** Lets other jobs show who is at fault, and pauses if they fail too or none comes. */
+    private void setAside(Delivery delivery, Outcome.Ambiguous failure) {
+        long requested =
+                failure.ifJobsFault() instanceof Outcome.Retry(_, Duration asked, _)
+                                && asked != null
+                        ? asked.toMillis()
+                        : 0;
+        int doublings = Math.min(suspects.failures(delivery.fingerprint()) - 1, 10);
+        long backOff = Math.min(Pause.FIRST_MILLIS << doublings, Pause.MAX_MILLIS);
+        Duration delay = Duration.ofMillis(Math.max(requested, backOff));
+        if (delivery.canGoBack()) {
+            status.returned.incrementAndGet();
+            release(delivery);
+            delivery.owner.handBack(delivery, delay);
+        } else {
+            retryLater(delivery, delay);
+        }
+        long minimumPause = Math.min(requested, MAX_REQUESTED_PAUSE_MILLIS);
+        if (suspects.isRoundOver(failure)) {
+            pause.begin(failure.cause(), minimumPause);
             return;
         }
-        ready.add(delivery);
-        if (!cause.equals(status.pauseCause)) {
-            status.pauseCause = cause;
-            status.log("paused: " + cause);
-        }
-        if (!paused) {
-            paused = true;
-            pauseMillis = Math.clamp(2 * pauseMillis, FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
-            loop.schedule(
-                    () -> {
-                        paused = false;
-                        startJobs();
-                    },
-                    pauseMillis,
-                    MILLISECONDS);
-        }
+        long runs = suspects.runsStarted();
+        loop.schedule(
+                () -> {
+                    if (suspects.runsStarted() == runs && running.isEmpty() && !pause.isOn()) {
+                        pause.begin(failure.cause(), minimumPause);
+                        onProgress.run();
+                    }
+                },
+                COMPARISON_MILLIS,
+                MILLISECONDS);
     }
 
     private void release(Delivery delivery) {
+        delivery.released = true;
         Deque<Delivery> queue = Objects.requireNonNull(byKey.get(delivery.key));
         boolean wasFirst = delivery.equals(queue.element());
         queue.remove(delivery);

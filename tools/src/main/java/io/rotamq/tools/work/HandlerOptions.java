@@ -8,6 +8,8 @@ import io.rotamq.tools.work.handler.RequestHeaders;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -36,16 +38,33 @@ final class HandlerOptions {
             description = "CA certificates to trust for the URL instead of the system's.")
     private @Nullable Path caFile;
 
+    @Option(
+            names = "--max-header-size",
+            paramLabel = "SIZE",
+            description = "The limit on the values of a job's headers (default: 6KiB).")
+    private @Nullable String maxHeaderSize;
+
     /** Throws IllegalArgumentException with a message for the user. */
-    JobHandler handler(List<String> command) {
+    JobHandler handler(List<String> command, Consumer<String> log) {
         if (url == null) {
             OptionValues.require(!command.isEmpty(), "give --http URL or -- COMMAND");
             OptionValues.require(
-                    headers.isEmpty() && headerFile == null && caFile == null,
-                    "--header, --header-file and --http-ca-file need --http");
+                    headers.isEmpty()
+                            && headerFile == null
+                            && caFile == null
+                            && maxHeaderSize == null,
+                    "--header, --header-file, --http-ca-file and --max-header-size need --http");
             return new CommandHandler(command);
         }
         OptionValues.require(command.isEmpty(), "give either --http or a command");
-        return new HttpHandler(url, new RequestHeaders(headers, headerFile), caFile);
+        String size = Objects.requireNonNullElse(maxHeaderSize, "6KiB");
+        int maxHeaderBytes =
+                OptionValues.within(
+                        "--max-header-size in bytes",
+                        OptionValues.bytes("--max-header-size", size),
+                        512,
+                        Integer.MAX_VALUE);
+        return new HttpHandler(
+                url, new RequestHeaders(headers, headerFile), caFile, maxHeaderBytes, log);
     }
 }

@@ -60,6 +60,7 @@ final class MetricsServer implements AutoCloseable {
         rotamq_work_jobs_total{outcome="retry"} %s
         rotamq_work_jobs_total{outcome="dead"} %s
         rotamq_work_jobs_total{outcome="abandoned"} %s
+        rotamq_work_jobs_total{outcome="returned"} %s
         # HELP rotamq_work_job_duration_seconds How long jobs ran.
         # TYPE rotamq_work_job_duration_seconds summary
         rotamq_work_job_duration_seconds_count %s
@@ -70,6 +71,7 @@ final class MetricsServer implements AutoCloseable {
                                 status.retried,
                                 status.dead,
                                 status.abandoned,
+                                status.returned,
                                 status.runs,
                                 status.runNanos.get() / 1e9)
                 + metric("job_timeouts_total", "Jobs stopped by --timeout.", status.timeouts)
@@ -77,6 +79,10 @@ final class MetricsServer implements AutoCloseable {
                         "settlements_refused_total",
                         "Settlements that the broker refused.",
                         status.refusedSettlements)
+                + metric(
+                        "replies_failed_total",
+                        "Requests that did not get their job's output.",
+                        status.failedReplies)
                 + metric(
                         "connections_lost_total",
                         "Connections that ended unexpectedly.",

@@ -11,11 +11,17 @@ import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.work.handler.JobHandler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +30,28 @@ final class Runner implements AutoCloseable {
     private static final int MAX_PACKET_BYTES = 268_435_455;
     private static final long FIRST_RECONNECT_MILLIS = 100;
     private static final long MAX_RECONNECT_MILLIS = 5_000;
+    private static final long PASSWORD_POLL_MILLIS = 250;
+
+    /** A paused runner comes back at least this often, so that its session does not expire. */
+    private static final long MAX_ABSENCE_MILLIS = 3_600_000;
 
     private final EventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
-    private final CountDownLatch stopRequested = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> stopRequested = new CompletableFuture<>();
     private final CountDownLatch drained = new CountDownLatch(1);
     private final WorkSettings settings;
     private final WorkStatus status;
     private final Dispatcher dispatcher;
     private volatile boolean gaveUpJobs;
 
+    /** Of the latest connection that a broker accepted. Owned by the thread that connects. */
+    private long sessionSeconds;
+
     // Owned by the event loop.
     private @Nullable BrokerSession session;
     private @Nullable String announcedFallback;
+    private @Nullable String announced;
     private boolean expired;
 
     Runner(WorkSettings settings, JobHandler handler, WorkStatus status) {
@@ -64,9 +78,9 @@ final class Runner implements AutoCloseable {
 
     /** Starts to drain; from any thread. */
     synchronized void stop() {
-        if (stopRequested.getCount() > 0) {
+        if (!stopRequested.isDone()) {
             loop.execute(this::drain);
-            stopRequested.countDown();
+            stopRequested.complete(true);
         }
     }
 
@@ -88,13 +102,19 @@ final class Runner implements AutoCloseable {
         boolean everSubscribed = false;
         int failures = 0;
         for (int next = 0;
-                !stopRequested.await(reconnectMillis(failures, brokers), MILLISECONDS);
+                !await(stopRequested, reconnectMillis(failures, brokers));
                 next = (next + 1) % brokers) {
             long started = System.nanoTime();
             BrokerSession.End end = connect(settings.client().brokers().get(next));
             everSubscribed |= end.wasSubscribed();
             if (end.kind() == BrokerSession.Kind.DRAINED) {
                 return true;
+            }
+            if (end.kind() == BrokerSession.Kind.PAUSED) {
+                awaitEndOfPause();
+                failures = 0;
+                next += brokers - 1; // the same broker again
+                continue;
             }
             if (end.kind() == BrokerSession.Kind.TAKEN_OVER) {
                 status.log(end.cause() + "; give each runner its own --client-id");
@@ -111,7 +131,7 @@ final class Runner implements AutoCloseable {
                 reported.clear();
             }
             if (reported.add(end.cause())) {
-                status.log(end.cause() + (stopRequested.getCount() > 0 ? "; trying again" : ""));
+                status.log(end.cause() + (stopRequested.isDone() ? "" : "; trying again"));
             }
             boolean lasted =
                     end.wasSubscribed()
@@ -120,6 +140,26 @@ final class Runner implements AutoCloseable {
             failures = lasted ? 0 : failures + 1;
         }
         return true;
+    }
+
+    private void awaitEndOfPause() throws InterruptedException {
+        await(
+                CompletableFuture.anyOf(stopRequested, dispatcher.pause.ended()),
+                sessionSeconds == 0
+                        ? MAX_ABSENCE_MILLIS
+                        : Math.min(MAX_ABSENCE_MILLIS, sessionSeconds * 500));
+    }
+
+    /** False if the time has passed first. */
+    private static boolean await(Future<?> event, long millis) throws InterruptedException {
+        try {
+            event.get(millis, MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /**
@@ -136,7 +176,7 @@ final class Runner implements AutoCloseable {
         return ThreadLocalRandom.current().nextLong(limit / 2, limit);
     }
 
-    private BrokerSession.End connect(Supplier<Endpoint> broker) {
+    private BrokerSession.End connect(Supplier<Endpoint> broker) throws InterruptedException {
         try {
             Endpoint endpoint = broker.get();
             BrokerSession next =
@@ -145,17 +185,20 @@ final class Runner implements AutoCloseable {
                             settings,
                             dispatcher,
                             status,
-                            fallback -> announce(endpoint, fallback));
+                            subscription -> announce(endpoint, subscription));
             Connection connection = Connection.open(group, endpoint, MAX_PACKET_BYTES, next);
+            boolean resume = sessionSeconds > 0;
             loop.execute(
                     () -> {
                         session = next;
-                        next.start(connection, endpoint);
+                        next.start(connection, endpoint, resume);
                         if (status.draining) {
                             next.drain();
                         }
                     });
+            renewLoginUntilEnd(next, endpoint.password());
             BrokerSession.End end = next.ended.join();
+            sessionSeconds = end.wasSubscribed() ? next.sessionSeconds : sessionSeconds;
             return new BrokerSession.End(
                     end.kind(), endpoint.address() + ": " + end.cause(), end.wasSubscribed());
         } catch (IOException | IllegalArgumentException e) {
@@ -164,28 +207,68 @@ final class Runner implements AutoCloseable {
         }
     }
 
-    private void announce(Endpoint endpoint, @Nullable String fallback) {
+    /** Passes on each new content of the password file. */
+    private void renewLoginUntilEnd(BrokerSession current, byte @Nullable [] first)
+            throws InterruptedException {
+        byte[] sent = first;
+        while (sent != null && !await(current.ended, PASSWORD_POLL_MILLIS)) {
+            byte[] password = status.subscribed ? password() : null;
+            if (password != null && password.length > 0 && !Arrays.equals(password, sent)) {
+                sent = password;
+                loop.execute(() -> current.renewLogin(password));
+            }
+        }
+    }
+
+    private byte @Nullable [] password() {
+        try {
+            return settings.client().password().get();
+        } catch (IllegalArgumentException e) {
+            return null; // the file is being replaced; the next connect reports a lasting fault
+        }
+    }
+
+    private void announce(Endpoint endpoint, Subscription subscription) {
+        Terms terms = Objects.requireNonNull(subscription.terms());
+        String fallback = subscription.fallback();
         if (fallback != null && !fallback.equals(announcedFallback)) {
+            explain(fallback, terms);
+        }
+        announcedFallback = fallback;
+        String line =
+                "working on %s at %s as %s%s"
+                        .formatted(
+                                settings.filter(),
+                                endpoint.address(),
+                                settings.client().id(),
+                                fallback == null ? ", with explicit settlement" : "");
+        // While only a job can end a pause, the runner joins the group for each try.
+        if (status.pauseCause == null || !line.equals(announced)) {
+            status.log(line);
+        }
+        announced = line;
+    }
+
+    /** Says what the runner cannot promise. On a plain group of RotaMQ that is usually nothing. */
+    private void explain(String fallback, Terms terms) {
+        int suggestion = fallback.indexOf("did you mean");
+        if (!terms.results()) {
             status.log("no explicit settlement: " + fallback);
             status.log(
                     "jobs are acknowledged when they end, in order of arrival, so a slow one delays"
                         + " others and cannot be extended; retries happen in this process; a dead"
                         + " job gets a negative PUBACK, which the broker may simply discard");
-            if (!settings.client().persistent()) {
-                status.log(
-                        "without --client-id, the broker may drop this runner's jobs when it is"
-                                + " killed or offline");
-            }
+        } else if (suggestion >= 0) {
+            status.log("this is a plain group; " + fallback.substring(suggestion));
         }
-        announcedFallback = fallback;
-        status.log(
-                "working on "
-                        + settings.filter()
-                        + " at "
-                        + endpoint.address()
-                        + " as "
-                        + settings.client().id()
-                        + (fallback == null ? ", with explicit settlement" : ""));
+        if (!terms.persistent()) {
+            status.log(
+                    (settings.client().ownId()
+                                    ? "without --client-id"
+                                    : "without a lasting session")
+                            + ", the broker may drop this runner's jobs when it is killed or"
+                            + " offline");
+        }
     }
 
     private void drain() {
@@ -211,15 +294,14 @@ final class Runner implements AutoCloseable {
     }
 
     private void continueDrain() {
-        if (!status.draining) {
-            return;
-        }
         if (session != null && expired && status.running == 0) {
             session.disconnect();
         } else if (session != null) {
-            session.continueDrain();
+            session.continueLeaving();
         }
-        if ((session == null || session.ended.isDone()) && dispatcher.isDrained()) {
+        if (status.draining
+                && (session == null || session.ended.isDone())
+                && dispatcher.isDrained()) {
             drained.countDown();
         }
     }

@@ -4,22 +4,24 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.tools.work.handler.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the broker what became of one connection's deliveries. Used on the event loop only.
@@ -30,38 +32,38 @@ import java.util.function.Consumer;
  * jobs held, and a long job delays no other.
  */
 final class Settlements {
+    static final String RETURN = "return";
+
+    private static final String DONE = "done";
     private static final String EXTEND = "extend";
     private static final long MIN_EXTENSION_MILLIS = 20;
 
     private final EventLoop loop;
     private final Consumer<MqttMessage> out;
+    private final Publishes publishes;
     private final Dispatcher dispatcher;
     private final WorkStatus status;
-    private final int brokerReceiveMaximum;
 
     private final SequencedSet<Delivery> unsettled = new LinkedHashSet<>();
     private final Map<Delivery, Future<?>> extensions = new HashMap<>();
     private final Queue<Delivery> unacknowledged = new ArrayDeque<>();
-    private final Set<Delivery> rejected = new HashSet<>();
-    private final Queue<Request> unsent = new ArrayDeque<>();
-    private final Map<Integer, Request> inFlight = new HashMap<>();
-    private int credit;
-    private int lastPacketId = BrokerSession.CONTROL_PACKET_ID;
 
-    private record Request(Delivery delivery, String topic, String text) {}
+    /** The results other than done that wait for their PUBACK. */
+    private final Map<Delivery, String> negative = new HashMap<>();
+
+    private int credit;
 
     Settlements(
             EventLoop loop,
             Consumer<MqttMessage> out,
+            Publishes publishes,
             Dispatcher dispatcher,
-            WorkStatus status,
-            int brokerReceiveMaximum) {
+            WorkStatus status) {
         this.loop = loop;
         this.out = out;
+        this.publishes = publishes;
         this.dispatcher = dispatcher;
         this.status = status;
-        this.brokerReceiveMaximum =
-                Math.min(brokerReceiveMaximum, 65_535 - BrokerSession.CONTROL_PACKET_ID);
     }
 
     /** Waiting jobs are extended too, since a deadline counts from the delivery. */
@@ -80,52 +82,76 @@ final class Settlements {
     }
 
     void settle(Delivery delivery, Outcome outcome) {
+        settle(
+                delivery,
+                switch (outcome) {
+                    case Outcome.Done _ -> DONE;
+                    case Outcome.Dead(String cause) -> "dead " + Replies.printable(cause);
+                    case Outcome.Retry(_, Duration delay, _) ->
+                            delay == null ? "retry" : "retry " + delay.toMillis() + "ms";
+                    case Outcome.Unavailable _, Outcome.Ambiguous _ ->
+                            throw new IllegalArgumentException("not an end");
+                });
+    }
+
+    /** Gives a job back without an attempt, to come again after the delay. */
+    void handBack(Delivery delivery, Duration delay) {
+        settle(delivery, RETURN + " " + delay.toMillis() + "ms");
+    }
+
+    /** Before a DISCONNECT: returns the unfinished jobs that finished ones wait behind. */
+    void releaseFinished() {
+        List<Delivery> unfinished = new ArrayList<>();
+        int ahead = 0;
+        for (Delivery each : unacknowledged) {
+            if (each.settleTopic != null) {
+                continue;
+            }
+            if (!unsettled.contains(each)) {
+                ahead = unfinished.size();
+            } else if (each.terms.results()) {
+                unfinished.add(each);
+            } else {
+                break;
+            }
+        }
+        dispatcher.abandon(unfinished.subList(0, ahead));
+        unfinished.subList(0, ahead).forEach(each -> settle(each, RETURN));
+    }
+
+    private void settle(Delivery delivery, String result) {
+        if (!unsettled.contains(delivery)) {
+            return; // the broker has refused an extension while its reply was being sent
+        }
         if (delivery.settleTopic != null) {
-            request(
-                    delivery,
-                    switch (outcome) {
-                        case Outcome.Done _ -> "done";
-                        case Outcome.Dead(String cause) -> "dead " + cause;
-                        case Outcome.Retry(_, Duration delay, _) ->
-                                delay == null ? "retry" : "retry " + delay.toMillis() + "ms";
-                        case Outcome.Unavailable _ ->
-                                throw new IllegalArgumentException("not an end");
-                    });
-        } else if (outcome instanceof Outcome.Dead && delivery.packetId != 0) {
-            rejected.add(delivery);
+            request(delivery, result);
+        } else if (delivery.packetId != 0 && !result.equals(DONE)) {
+            negative.put(delivery, result);
         }
         forget(delivery);
     }
 
-    /** Takes the PUBACK of a settlement. */
-    void answered(MqttMessage pubAck) {
-        Request request = inFlight.remove(Packets.packetId(pubAck));
-        if (request != null && Packets.reasonCode(pubAck) >= Packets.FAILURE) {
-            Delivery delivery = request.delivery();
-            status.refusedSettlements.incrementAndGet();
-            status.log(
-                    "the broker refused '"
-                            + request.text()
-                            + "' for "
-                            + delivery
-                            + ": "
-                            + BrokerSession.reason(pubAck));
-            if (unsettled.contains(delivery)) {
-                dispatcher.abandon(List.of(delivery));
-                forget(delivery);
-            }
+    private void answered(Delivery delivery, String text, MqttMessage pubAck) {
+        if (Packets.reasonCode(pubAck) < Packets.FAILURE) {
+            return;
         }
-        sendRequests();
+        status.refusedSettlements.incrementAndGet();
+        status.log(
+                "the broker refused '"
+                        + text
+                        + "' for "
+                        + delivery
+                        + ": "
+                        + BrokerSession.reason(pubAck));
+        if (unsettled.contains(delivery)) {
+            dispatcher.abandon(List.of(delivery));
+            forget(delivery);
+        }
     }
 
     /** Deliveries whose job has not ended. */
     int unsettled() {
         return unsettled.size();
-    }
-
-    /** Whether the broker has answered every settlement. */
-    boolean isConfirmed() {
-        return inFlight.isEmpty();
     }
 
     /** Ends with the connection, and returns the deliveries whose job has not ended. */
@@ -149,29 +175,35 @@ final class Settlements {
             }
             credit -= oldest.settleTopic == null ? 0 : 1;
             unacknowledged.remove();
-            out.accept(
-                    Packets.acknowledgement(
-                            MqttMessageType.PUBACK,
-                            oldest.packetId,
-                            rejected.remove(oldest) ? Packets.FAILURE : 0));
+            out.accept(pubAck(oldest, negative.remove(oldest)));
         }
+    }
+
+    private static MqttMessage pubAck(Delivery delivery, @Nullable String negativeResult) {
+        if (negativeResult == null || !delivery.terms.results()) {
+            return Packets.acknowledgement(
+                    MqttMessageType.PUBACK,
+                    delivery.packetId,
+                    negativeResult == null ? 0 : Packets.FAILURE);
+        }
+        return MqttMessageBuilders.pubAck()
+                .packetId(delivery.packetId)
+                .reasonCode((byte) Packets.FAILURE)
+                .properties(result(negativeResult))
+                .build();
+    }
+
+    /** The properties that give RotaMQ a result in a PUBACK or DISCONNECT. */
+    static MqttProperties result(String text) {
+        MqttProperties properties = new MqttProperties();
+        properties.add(new MqttProperties.UserProperty(Delivery.SETTLE_PROPERTY, text));
+        return properties;
     }
 
     private void request(Delivery delivery, String text) {
-        unsent.add(new Request(delivery, Objects.requireNonNull(delivery.settleTopic), text));
-        sendRequests();
-    }
-
-    private void sendRequests() {
-        while (inFlight.size() < brokerReceiveMaximum && !unsent.isEmpty()) {
-            Request request = unsent.remove();
-            do {
-                lastPacketId =
-                        lastPacketId == 65_535
-                                ? BrokerSession.CONTROL_PACKET_ID + 1
-                                : lastPacketId + 1;
-            } while (inFlight.putIfAbsent(lastPacketId, request) != null);
-            out.accept(Packets.publish(lastPacketId, request.topic(), request.text(), 1, false, 0));
-        }
+        String topic = Objects.requireNonNull(delivery.settleTopic);
+        publishes.send(
+                packetId -> Packets.publish(packetId, topic, text, 1, false, 0),
+                pubAck -> answered(delivery, text, pubAck));
     }
 }

@@ -30,8 +30,9 @@ import picocli.CommandLine.Spec;
             "A command gets the payload on standard input, and JOB_TOPIC, JOB_KEY and more in its"
                     + " environment. Its exit status 0 means done, 65 dead, and any other a retry.",
             "An endpoint gets a POST with the headers Job-Topic, Job-Key and more. 2xx means done;"
-                    + " 408, 429, 5xx and no answer a retry; other 4xx dead. 401, 403 and a refused"
-                    + " connection pause the runner.",
+                    + " 408, 429, 5xx and no answer a retry; other 4xx dead.",
+            "The runner pauses, and gives its jobs back without using attempts, if it cannot"
+                    + " connect or start the command, or if all jobs get 401, 403, 404 or 503.",
             "",
             "Exit status: 0 stopped by a signal, 1 refused by the broker or stopped with jobs"
                     + " unfinished, 2 wrong usage."
@@ -84,7 +85,7 @@ public final class WorkCommand implements Callable<Integer> {
         Consumer<String> log = line -> Terminal.println(err, "rotamq: " + line);
         WorkStatus status = new WorkStatus(log);
         try {
-            JobHandler handler = handler();
+            JobHandler handler = handler(log);
             WorkSettings settings = options.settings(filter);
             Duration interval = OptionValues.time("--status-interval", statusInterval);
             try (var _ = metrics == null ? null : new MetricsServer(metrics, status);
@@ -98,12 +99,12 @@ public final class WorkCommand implements Callable<Integer> {
         }
     }
 
-    private JobHandler handler() {
+    private JobHandler handler(Consumer<String> log) {
         OptionValues.require(
                 !isFilterMissing(),
                 "the filter is missing; give it before --, as in: rotamq work '$share/NAME/TOPICS'"
                         + " -- COMMAND");
-        return handlerOptions.handler(command);
+        return handlerOptions.handler(command, log);
     }
 
     /** Without a filter before {@code --}, picocli takes the program for it. */

@@ -6,6 +6,7 @@ import io.rotamq.tools.client.ConnectionOptions;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Names;
 import io.rotamq.tools.client.OptionValues;
+import io.rotamq.worker.ledger.TopicFilter;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code rotamq work} about the broker and the flow of jobs; a picocli mixin. */
 final class WorkOptions {
     private static final int MAX_JOBS = 10_000;
+    private static final int MAX_REPLY_BYTES = 128 << 20;
 
     @Option(
             names = {"-b", "--broker"},
@@ -44,9 +46,23 @@ final class WorkOptions {
             names = "--order",
             paramLabel = "BY",
             description =
-                    "Which jobs run one after another: those of one key (default; the topic where"
-                            + " there is no stream), of one topic, or none.")
-    private WorkSettings.Order order = WorkSettings.Order.KEY;
+                    "Which jobs run one after another: those of one key (the topic where there is"
+                            + " no stream), of one topic, or none (default: key if the group keeps"
+                            + " an order, otherwise none).")
+    private WorkSettings.@Nullable Order order;
+
+    @Option(
+            names = "--reply",
+            paramLabel = "FILTER",
+            description =
+                    "Publish a job's output to its Response Topic, if that matches; repeatable.")
+    private List<String> replyFilters = new ArrayList<>();
+
+    @Option(
+            names = "--max-reply-size",
+            paramLabel = "SIZE",
+            description = "A longer output is answered with an error (default: 1MiB).")
+    private @Nullable String maxReplySize;
 
     @Option(
             names = "--timeout",
@@ -65,7 +81,7 @@ final class WorkOptions {
             paramLabel = "N",
             description =
                     "Without explicit settlement: failed runs after which a job is dead (default:"
-                            + " no limit).")
+                            + " the group's max-attempts).")
     private @Nullable Integer maxAttempts;
 
     @Option(
@@ -78,8 +94,8 @@ final class WorkOptions {
             names = {"-i", "--client-id"},
             paramLabel = "ID",
             description =
-                    "Connect with this identifier and a persistent session (default: a random one"
-                            + " and a clean session).")
+                    "Connect with this identifier and a persistent session (default: a random one,"
+                            + " which a later runner replaces).")
     private @Nullable String clientId;
 
     @Option(
@@ -109,14 +125,31 @@ final class WorkOptions {
                                 MAX_JOBS),
                         order,
                         OptionValues.time("--timeout", timeout),
-                        maxAttempts == null
-                                ? 0
-                                : OptionValues.count("--max-attempts", maxAttempts));
+                        maxAttempts == null ? 0 : OptionValues.count("--max-attempts", maxAttempts),
+                        reply());
         return new WorkSettings(
-                checked(filter),
+                checked("FILTER", filter),
                 client(),
                 jobs,
                 OptionValues.time("--drain-timeout", drainTimeout));
+    }
+
+    private WorkSettings.Reply reply() {
+        OptionValues.require(
+                maxReplySize == null || !replyFilters.isEmpty(), "--max-reply-size needs --reply");
+        OptionValues.require(
+                replyFilters.stream().noneMatch(filter -> filter.startsWith("$share/")),
+                "--reply takes a topic filter such as 'replies/#', not a group");
+        String size = Objects.requireNonNullElse(maxReplySize, "1MiB");
+        return new WorkSettings.Reply(
+                replyFilters.stream()
+                        .map(filter -> new TopicFilter(checked("--reply", filter)))
+                        .toList(),
+                OptionValues.within(
+                        "--max-reply-size in bytes",
+                        OptionValues.bytes("--max-reply-size", size),
+                        1,
+                        MAX_REPLY_BYTES));
     }
 
     private WorkSettings.Client client() {
@@ -136,9 +169,11 @@ final class WorkOptions {
                         Objects.requireNonNullElse(sessionExpiry, clientId == null ? "0" : "24h"));
         return new WorkSettings.Client(
                 endpoints,
+                () -> endpoints.getFirst().get().password(),
                 clientId == null
                         ? "work-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong())
                         : Names.checked("--client-id", clientId, ""),
+                clientId == null,
                 (int) expiry.toSeconds(),
                 OptionValues.within(
                         "--keep-alive in seconds",
@@ -148,15 +183,15 @@ final class WorkOptions {
                 keyFilters.stream().map(glob -> Names.checked("--key-filter", glob, "")).toList());
     }
 
-    private static String checked(String filter) {
+    private static String checked(String option, String filter) {
         OptionValues.require(
                 !filter.isEmpty() && filter.getBytes(UTF_8).length <= 65_535,
-                "FILTER must have 1 to 65,535 bytes");
+                option + " must have 1 to 65,535 bytes");
         List<String> levels = List.of(filter.split("/", -1));
         OptionValues.require(
                 levels.stream().allMatch(level -> level.matches("[+#]|[^+#]*"))
                         && !levels.subList(0, levels.size() - 1).contains("#"),
-                "in FILTER, + and # must be whole levels, and # the last");
+                "in " + option + ", + and # must be whole levels, and # the last");
         OptionValues.require(
                 !levels.getFirst().equals("$share") || filter.matches("(?s)\\$share/[^/+#]+/.+"),
                 "FILTER must be $share/NAME/TOPICS, such as '$share/billing/orders/#'");

@@ -1,9 +1,11 @@
 package io.rotamq.tools.work;
 
 import io.rotamq.tools.client.Endpoint;
+import io.rotamq.worker.ledger.TopicFilter;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated options of a runner.
@@ -21,11 +23,15 @@ record WorkSettings(String filter, Client client, Jobs jobs, Duration drainTimeo
 
     /**
      * @param brokers each reads the login and certificates again, as they may have been replaced
+     * @param password reads the password again
+     * @param ownId whether the runner has made up its identifier
      * @param sessionExpirySeconds 0 for a clean session
      */
     record Client(
             List<Supplier<Endpoint>> brokers,
+            Supplier<byte @Nullable []> password,
             String id,
+            boolean ownId,
             int sessionExpirySeconds,
             int keepAliveSeconds,
             List<String> keyFilters) {
@@ -35,13 +41,36 @@ record WorkSettings(String filter, Client client, Jobs jobs, Duration drainTimeo
     }
 
     /**
+     * @param order null for what the group keeps in order
      * @param timeout zero for none
      * @param maxAttempts for jobs that the runner retries itself; 0 for no limit
      */
-    record Jobs(int concurrency, int prefetch, Order order, Duration timeout, int maxAttempts) {
+    record Jobs(
+            int concurrency,
+            int prefetch,
+            @Nullable Order order,
+            Duration timeout,
+            int maxAttempts,
+            Reply reply) {
         /** The most jobs that the runner holds. */
         int window() {
             return concurrency + prefetch;
+        }
+    }
+
+    /**
+     * @param filters of the Response Topics that are answered; empty for none
+     */
+    record Reply(List<TopicFilter> filters, int maxBytes) {
+        boolean isOn() {
+            return !filters.isEmpty();
+        }
+
+        /** A broker closes the connection that publishes to a topic with a wildcard. */
+        boolean allows(String topic) {
+            return isOn()
+                    && topic.matches("[^+#\\p{Cc}]+")
+                    && filters.stream().anyMatch(filter -> filter.matches(topic.split("/", -1)));
         }
     }
 

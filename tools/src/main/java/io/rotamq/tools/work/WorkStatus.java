@@ -11,6 +11,8 @@ final class WorkStatus {
     final AtomicLong retried = new AtomicLong();
     final AtomicLong dead = new AtomicLong();
     final AtomicLong abandoned = new AtomicLong();
+    final AtomicLong returned = new AtomicLong();
+    final AtomicLong failedReplies = new AtomicLong();
     final AtomicLong timeouts = new AtomicLong();
     final AtomicLong refusedSettlements = new AtomicLong();
     final AtomicLong connectionsLost = new AtomicLong();
@@ -42,10 +44,10 @@ final class WorkStatus {
         if (draining) {
             return "stopping";
         }
-        if (!subscribed) {
-            return "not connected";
+        if (cause != null) {
+            return "paused: " + cause;
         }
-        return cause == null ? null : "paused: " + cause;
+        return subscribed ? null : "not connected";
     }
 
     String totals() {

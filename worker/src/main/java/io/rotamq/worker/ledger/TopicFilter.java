@@ -2,14 +2,16 @@ package io.rotamq.worker.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.Printable;
 import java.util.Arrays;
 
 /** Topic filter syntax and matching (MQTT 5 §4.7), ignoring the prefix of a shared subscription. */
-final class TopicFilter {
+@Internal
+public final class TopicFilter {
     private final String[] levels;
 
-    TopicFilter(String filter) {
+    public TopicFilter(String filter) {
         String[] all = filter.split("/", -1);
         levels = isShared(filter) ? Arrays.copyOfRange(all, 2, all.length) : all;
     }
@@ -40,7 +42,7 @@ final class TopicFilter {
                 "invalid topic filter '" + Printable.of(filter) + "': " + reason);
     }
 
-    boolean matches(String[] topic) {
+    public boolean matches(String[] topic) {
         if (topic[0].startsWith("$") && !levels[0].equals(topic[0])) {
             return false; // [MQTT-4.7.2-1]
         }

@@ -10,10 +10,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Starts a process for each job, without a shell. It inherits the runner's output. */
+/**
+ * Starts a process for each job, without a shell. It inherits the runner's output, unless that is
+ * wanted for a reply.
+ */
 public final class CommandHandler implements JobHandler {
     /** How long a command may take to end after SIGTERM. */
     public static final Duration KILL_DELAY = Duration.ofSeconds(5);
@@ -21,6 +26,10 @@ public final class CommandHandler implements JobHandler {
     /** EX_DATAERR of sysexits.h. */
     private static final int DEAD = 65;
 
+    /** What a shell, or env in a script's first line, says of a program that it cannot start. */
+    private static final int NOT_EXECUTABLE = 126;
+
+    private static final int NOT_FOUND = 127;
     private static final int ENDED_BY_SIGINT = 130;
     private static final int ENDED_BY_SIGTERM = 143;
 
@@ -28,10 +37,18 @@ public final class CommandHandler implements JobHandler {
     private static final int MAX_VARIABLE_BYTES = 120 * 1024;
 
     private final List<String> command;
+    private final OrphanReaper reaper = new OrphanReaper();
 
     /** Throws IllegalArgumentException if the program does not exist or is not executable. */
     public CommandHandler(List<String> command) {
         this.command = List.copyOf(command);
+        String problem = missingProgram();
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private @Nullable String missingProgram() {
         String program = command.getFirst();
         Stream<Path> candidates =
                 program.contains("/")
@@ -41,14 +58,19 @@ public final class CommandHandler implements JobHandler {
                                                 .getOrDefault("PATH", "/bin:/usr/bin")
                                                 .split(":"))
                                 .map(directory -> Path.of(directory, program));
-        if (candidates.noneMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file))) {
-            throw new IllegalArgumentException(
-                    "'"
-                            + program
-                            + "' is not an executable file"
-                            + (program.contains("/") ? "" : " on the PATH")
-                            + (program.contains(" ") ? "; for a shell, write -- sh -c '...'" : ""));
+        if (candidates.anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file))) {
+            return null;
         }
+        return "'"
+                + program
+                + "' is not an executable file"
+                + (program.contains("/") ? "" : " on the PATH")
+                + (program.contains(" ") ? "; for a shell, write -- sh -c '...'" : "");
+    }
+
+    @Override
+    public @Nullable String probe(EventLoop loop) {
+        return missingProgram();
     }
 
     @Override
@@ -69,53 +91,47 @@ public final class CommandHandler implements JobHandler {
                 builder.environment().put(variable, value);
             }
         }
-        Process process;
-        try {
-            process = start(builder, job.payload());
+        addTrace(job.trace(), builder.environment());
+        try (JobFiles files = new JobFiles(job, builder)) {
+            Process process = reaper.start(builder);
+            files.unlink();
+            int status = awaitExit(process);
+            return status == 0 ? files.done() : failure(status);
         } catch (IOException e) {
-            return new Outcome.Unavailable(String.valueOf(e.getMessage()));
+            return Outcome.Ambiguous.likelyHandlersFault(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static void addTrace(@Nullable TraceContext trace, Map<String, String> environment) {
+        if (trace != null) {
+            environment.put("TRACEPARENT", trace.parent());
+            environment.compute("TRACESTATE", (_, _) -> trace.state());
+        }
+    }
+
+    private static int awaitExit(Process process) throws InterruptedException {
         try {
-            int status = process.waitFor();
-            return switch (status) {
-                case 0 -> new Outcome.Done();
-                case DEAD -> new Outcome.Dead("exit status " + status);
-                case ENDED_BY_SIGINT, ENDED_BY_SIGTERM ->
-                        new Outcome.Retry("exit status " + status, null, true);
-                default -> new Outcome.Retry("exit status " + status, null);
-            };
+            return process.waitFor();
         } catch (InterruptedException e) {
             terminate(process);
             throw e;
         }
     }
 
+    private static Outcome failure(int status) {
+        String cause = "exit status " + status;
+        return switch (status) {
+            case DEAD -> new Outcome.Dead(cause);
+            case NOT_EXECUTABLE, NOT_FOUND ->
+                    Outcome.Ambiguous.likelyHandlersFault(cause + " (a program cannot be started)");
+            case ENDED_BY_SIGINT, ENDED_BY_SIGTERM -> new Outcome.Retry(cause, null, true);
+            default -> new Outcome.Retry(cause, null);
+        };
+    }
+
     @Override
     public boolean canStopJobs() {
         return true;
-    }
-
-    /** Through a pipe, a command that outlives a killed runner would read a truncated payload. */
-    private static Process start(ProcessBuilder builder, byte[] payload) throws IOException {
-        Path input = null;
-        try {
-            try {
-                input = Files.createTempFile("rotamq-job", null);
-                Files.write(input, payload);
-            } catch (IOException e) {
-                throw new IOException(
-                        "cannot write the payload to "
-                                + System.getProperty("java.io.tmpdir")
-                                + ": "
-                                + e.getClass().getSimpleName(),
-                        e);
-            }
-            return builder.redirectInput(input.toFile()).start();
-        } finally {
-            if (input != null && !input.toFile().delete()) {
-                input.toFile().deleteOnExit();
-            }
-        }
     }
 
     /** Ends the process and its descendants, so that none of them overlaps the next attempt. */

@@ -1,12 +1,12 @@
 package io.rotamq.tools.work.handler;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -25,10 +25,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.Connection;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import javax.net.ssl.ExtendedSSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +41,17 @@ import org.jspecify.annotations.Nullable;
 final class HttpConnection {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final int MAX_HEADER_BYTES = 256 * 1024;
-    private static final int QUOTED_BYTES = 200;
 
     private final Channel channel;
     private final Reader reader;
 
     /**
      * @param body its beginning
+     * @param whole false if the connection ended before the body did
      * @param retryAfter empty if there is no such header
      */
-    record Answer(int status, String retryAfter, String body) {}
+    @SuppressWarnings("ArrayRecordComponent") // answers are never compared
+    record Answer(int status, String retryAfter, byte[] body, boolean whole) {}
 
     private HttpConnection(Channel channel, Reader reader) {
         this.channel = channel;
@@ -89,6 +92,7 @@ final class HttpConnection {
                         }
                         channel.pipeline()
                                 .addLast(
+                                        reader.new ByteWatch(),
                                         new HttpClientCodec(
                                                 new HttpDecoderConfig()
                                                         .setMaxHeaderSize(MAX_HEADER_BYTES),
@@ -117,15 +121,34 @@ final class HttpConnection {
         }
     }
 
-    /** On the event loop. Fails with IOException if the connection ends before the status. */
-    CompletableFuture<Answer> send(FullHttpRequest request) {
+    /**
+     * On the event loop. Fails with IOException if the connection ends before the status.
+     *
+     * @param bodyBytes how much of the answer's body to keep
+     */
+    CompletableFuture<Answer> send(FullHttpRequest request, int bodyBytes) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         reader.pending = answer;
+        reader.bodyRoom = bodyBytes;
+        reader.heard = false;
         channel.writeAndFlush(request);
         if (!channel.isActive()) {
             reader.end(channel, "the connection was closed");
         }
         return answer;
+    }
+
+    /** Whether any byte has come since the last request, so that the server has seen it. */
+    boolean hasReplied() {
+        return reader.heard;
+    }
+
+    /**
+     * Whether the server asked for a client certificate. In TLS 1.3 it refuses a client only after
+     * the handshake, and its alert is lost if the request makes it reset the connection.
+     */
+    boolean wasAskedForCertificate() {
+        return reader.askedForCertificate;
     }
 
     boolean isOpen() {
@@ -142,9 +165,22 @@ final class HttpConnection {
         @Nullable CompletableFuture<Answer> pending;
         boolean reusable = true;
 
-        private final byte[] body = new byte[QUOTED_BYTES];
-        private int bodyLength;
+        boolean heard;
+        boolean askedForCertificate;
+        int bodyRoom;
+
+        private boolean whole;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
         private @Nullable HttpResponse head;
+
+        /** Precedes the codec, which reports nothing of a reply that ends in its first line. */
+        final class ByteWatch extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                heard |= bytes instanceof ByteBuf buffer && buffer.isReadable();
+                context.fireChannelRead(bytes);
+            }
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -157,6 +193,10 @@ final class HttpConnection {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent handshake) {
                 if (handshake.isSuccess()) {
+                    askedForCertificate =
+                            context.pipeline().get(SslHandler.class).engine().getSession()
+                                            instanceof ExtendedSSLSession session
+                                    && session.getPeerSupportedSignatureAlgorithms().length > 0;
                     ready.complete(true);
                 } else {
                     ready.completeExceptionally(handshake.cause());
@@ -175,9 +215,11 @@ final class HttpConnection {
             }
             if (head != null && part instanceof HttpContent content) {
                 ByteBuf bytes = content.content();
-                int quoted = Math.min(bytes.readableBytes(), QUOTED_BYTES - bodyLength);
-                bytes.readBytes(body, bodyLength, quoted);
-                bodyLength += quoted;
+                int kept = Math.min(bytes.readableBytes(), bodyRoom - body.size());
+                if (kept > 0) {
+                    body.writeBytes(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), kept));
+                }
+                whole = part instanceof LastHttpContent;
                 if (part instanceof LastHttpContent && HttpUtil.isKeepAlive(head)) {
                     complete("");
                 } else if (part instanceof LastHttpContent) {
@@ -211,13 +253,15 @@ final class HttpConnection {
                         new Answer(
                                 head.status().code(),
                                 head.headers().get("Retry-After", ""),
-                                new String(body, 0, bodyLength, UTF_8)));
+                                body.toByteArray(),
+                                whole));
             } else if (pending != null) {
                 pending.completeExceptionally(new IOException(cause));
             }
             pending = null;
             head = null;
-            bodyLength = 0;
+            whole = false;
+            body.reset();
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.rotamq.tools.work.handler;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -20,13 +18,11 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +37,16 @@ public final class HttpHandler implements JobHandler {
     /** Firewalls forget idle connections silently, and a request on one would hang. */
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(30);
 
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
-    private static final Pattern MEDIA_TYPE =
-            Pattern.compile("[\\w.+-]{1,127}/[\\w.+-]{1,127}(?: *;[ -~]{0,255})?");
+    /** Another connection may reach the right server. */
+    private static final int MISDIRECTED = 421;
 
     private final String authority;
     private final String target;
     private final BrokerAddress address;
     private final RequestHeaders headers;
     private final @Nullable SslContext tls;
+    private final int maxHeaderBytes;
+    private final Consumer<String> log;
     private final Deque<Idle> idle = new ArrayDeque<>();
 
     private record Idle(HttpConnection connection, long since) {}
@@ -58,8 +55,16 @@ public final class HttpHandler implements JobHandler {
      * Throws IllegalArgumentException for an unusable URL or file.
      *
      * @param caFile null to trust the system's CA certificates
+     * @param maxHeaderBytes the limit on the values of a job's own headers
      */
-    public HttpHandler(String url, RequestHeaders headers, @Nullable Path caFile) {
+    public HttpHandler(
+            String url,
+            RequestHeaders headers,
+            @Nullable Path caFile,
+            int maxHeaderBytes,
+            Consumer<String> log) {
+        this.maxHeaderBytes = maxHeaderBytes;
+        this.log = log;
         URI parsed = parse(url);
         boolean secure = parsed.getScheme().equalsIgnoreCase("https");
         authority = parsed.getRawAuthority();
@@ -82,6 +87,16 @@ public final class HttpHandler implements JobHandler {
         Call call = new Call(job, loop);
         call.guarded(call::begin);
         return new Execution(call.outcome, call::stop);
+    }
+
+    @Override
+    public @Nullable String probe(EventLoop loop) throws InterruptedException {
+        try {
+            HttpConnection.open(loop, address, tls).close();
+            return null;
+        } catch (IOException e) {
+            return unreachable(e);
+        }
     }
 
     @Override
@@ -113,9 +128,10 @@ public final class HttpHandler implements JobHandler {
             send(
                     reused,
                     noAnswer -> {
-                        // After a quick failure, the server was probably closing the idle
+                        // After a quick, silent failure, the server was probably closing the idle
                         // connection.
-                        if (System.nanoTime() - start > STALE_CONNECTION_TIME.toNanos()) {
+                        if (reused.hasReplied()
+                                || System.nanoTime() - start > STALE_CONNECTION_TIME.toNanos()) {
                             outcome.complete(noAnswer);
                         } else {
                             connect(noAnswer);
@@ -142,15 +158,31 @@ public final class HttpHandler implements JobHandler {
                     () -> {
                         try {
                             HttpConnection fresh = HttpConnection.open(loop, address, tls);
-                            loop.execute(() -> guarded(() -> send(fresh, outcome::complete)));
+                            loop.execute(() -> guarded(() -> sendFirst(fresh)));
                         } catch (IOException e) {
                             // A job that may have crashed the server must lose an attempt.
-                            outcome.complete(noAnswer != null ? noAnswer : unreachable(e));
+                            outcome.complete(
+                                    noAnswer != null
+                                            ? noAnswer
+                                            : new Outcome.Unavailable(unreachable(e)));
                         } catch (InterruptedException e) {
                             outcome.complete(Execution.STOPPED);
                         }
                     };
             cancel = Thread.startVirtualThread(() -> guarded(blocking))::interrupt;
+        }
+
+        private void sendFirst(HttpConnection fresh) {
+            send(
+                    fresh,
+                    noAnswer ->
+                            outcome.complete(
+                                    fresh.wasAskedForCertificate() && !fresh.hasReplied()
+                                            ? Outcome.Ambiguous.likelyHandlersFault(
+                                                    "TLS failed: "
+                                                            + authority
+                                                            + " demands a client certificate")
+                                            : noAnswer));
         }
 
         private void send(HttpConnection connection, Consumer<Outcome> onNoAnswer) {
@@ -161,7 +193,9 @@ public final class HttpHandler implements JobHandler {
             cancel = connection::close;
             // In a later task, so that bytes that follow the answer cannot pass for the next one.
             connection
-                    .send(request(job))
+                    .send(
+                            request(job),
+                            Math.max(HttpOutcomes.QUOTED_BYTES, job.maxOutputBytes() + 1))
                     .whenCompleteAsync(
                             (answer, failure) ->
                                     guarded(
@@ -180,14 +214,16 @@ public final class HttpHandler implements JobHandler {
 
         private void answered(HttpConnection connection, HttpConnection.Answer answer) {
             cancel = () -> {};
-            if (connection.isOpen()) {
+            int status = answer.status();
+            if (status == MISDIRECTED) {
+                connection.close();
+            } else if (connection.isOpen()) {
                 idle.push(new Idle(connection, System.nanoTime()));
             }
-            int status = answer.status();
             if (status == 401 || status == 403 || status == 407) {
                 Thread.startVirtualThread(() -> guarded(() -> outcome.complete(refused(status))));
             } else {
-                outcome.complete(status / 100 == 2 ? new Outcome.Done() : failure(answer));
+                outcome.complete(HttpOutcomes.of(answer, job));
             }
         }
     }
@@ -210,18 +246,17 @@ public final class HttpHandler implements JobHandler {
                         HttpMethod.POST,
                         target,
                         Unpooled.wrappedBuffer(job.payload()));
-        String type = job.metadata().get("content-type");
         HttpHeaders fields =
                 request.headers()
                         .add("Host", authority)
                         .add("User-Agent", "rotamq-work")
-                        .add(
-                                "Content-Type",
-                                type != null && MEDIA_TYPE.matcher(type).matches()
-                                        ? type
-                                        : "application/octet-stream")
                         .addInt("Content-Length", job.payload().length);
-        job.metadata().forEach((name, value) -> fields.add("job-" + name, percentEncoded(value)));
+        List<String> incomplete = JobHeaders.add(job, maxHeaderBytes, fields);
+        if (!incomplete.isEmpty()) {
+            log.accept(
+                    "headers of %.200s exceed --max-header-size; left out, in whole or part: %s"
+                            .formatted(job.metadata().get("topic"), String.join(", ", incomplete)));
+        }
         headers.values().forEach(fields::set);
         return request;
     }
@@ -229,53 +264,27 @@ public final class HttpHandler implements JobHandler {
     private Outcome refused(int status) {
         try {
             headers.reload();
-            return new Outcome.Unavailable("the endpoint refuses the credentials: HTTP " + status);
+            return Outcome.Ambiguous.likelyHandlersFault(
+                    "the endpoint refuses the credentials: HTTP " + status);
         } catch (IllegalArgumentException e) {
-            return new Outcome.Unavailable("HTTP " + status + ", and " + e.getMessage());
+            return Outcome.Ambiguous.likelyHandlersFault(
+                    "HTTP " + status + ", and " + e.getMessage());
         }
     }
 
-    private Outcome unreachable(IOException failure) {
-        return new Outcome.Unavailable(
-                "cannot connect to "
-                        + authority
-                        + ": "
-                        + (failure instanceof UnknownHostException
-                                ? "unknown host"
-                                : Connection.describe(failure)));
+    private String unreachable(IOException failure) {
+        return "cannot connect to "
+                + authority
+                + ": "
+                + (failure instanceof UnknownHostException
+                        ? "unknown host"
+                        : Connection.describe(failure));
     }
 
-    private static Outcome failure(HttpConnection.Answer answer) {
-        int status = answer.status();
-        String cause =
-                ("HTTP " + status + " " + answer.body())
-                        .replaceAll("[\\s\\p{Cc}\\p{Cf}]+", " ")
-                        .strip();
-        if (status < 400) {
-            return new Outcome.Unavailable(
-                    "the endpoint redirects: HTTP " + status + "; give --http the final URL");
-        }
-        if (status == 408 || status == 429 || status >= 500) {
-            return new Outcome.Retry(cause, RetryAfter.parse(answer.retryAfter(), Instant.now()));
-        }
-        return new Outcome.Dead(cause);
-    }
-
+    /** A proxy or a container's published port accepts connections while the endpoint is down. */
     private static Outcome noAnswer(Throwable failure) {
-        return new Outcome.Retry("no answer: " + Connection.describe(failure), null);
-    }
-
-    /** Every URL decoder restores the text, including those that read + as a space. */
-    private static String percentEncoded(String text) {
-        StringBuilder encoded = new StringBuilder(text.length());
-        for (byte each : text.getBytes(UTF_8)) {
-            if (each > ' ' && each < 0x7F && each != '%' && each != '+') {
-                encoded.append((char) each);
-            } else {
-                HEX.toHexDigits(encoded.append('%'), each);
-            }
-        }
-        return encoded.toString();
+        return Outcome.Ambiguous.likelyJobsFault(
+                "no answer: " + Connection.describe(failure), null);
     }
 
     private static SslContext tlsContext(@Nullable Path caFile) {

@@ -5,8 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /** How one run of a job ended. */
 public sealed interface Outcome {
-    /** The job succeeded. */
-    record Done() implements Outcome {}
+    /** Success without a reply. */
+    Outcome DONE = new Done(null);
+
+    /**
+     * The job succeeded.
+     *
+     * @param output null unless {@link Job#maxOutputBytes} asked for it; one byte over that limit
+     *     if it was cut off
+     */
+    @SuppressWarnings("ArrayRecordComponent") // outcomes are never compared
+    record Done(byte @Nullable [] output) implements Outcome {}
 
     /**
      * The job failed and may succeed later.
@@ -24,6 +33,25 @@ public sealed interface Outcome {
     /** The job can never succeed. */
     record Dead(String cause) implements Outcome {}
 
-    /** No job can run now, which is not this job's fault. */
+    /** The job did not reach the handler, so it is not at fault. */
     record Unavailable(String cause) implements Outcome {}
+
+    /**
+     * A failure that a bad job and a bad handler can both cause. Other jobs show which it is.
+     *
+     * @param ifJobsFault a {@link Retry} or {@link Dead}
+     * @param likelyJobsFault what to assume while only few jobs have failed
+     */
+    record Ambiguous(String cause, Outcome ifJobsFault, boolean likelyJobsFault)
+            implements Outcome {
+        /** A retry for the job, once other jobs have succeeded. */
+        static Ambiguous likelyHandlersFault(String cause) {
+            return new Ambiguous(cause, new Retry(cause, null), false);
+        }
+
+        /** A retry for the job, unless many jobs fail in a row. */
+        static Ambiguous likelyJobsFault(String cause, @Nullable Duration delay) {
+            return new Ambiguous(cause, new Retry(cause, delay), true);
+        }
+    }
 }

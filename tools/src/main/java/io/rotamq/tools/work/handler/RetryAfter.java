@@ -12,20 +12,26 @@ final class RetryAfter {
 
     private RetryAfter() {}
 
-    /** The delay, of at most a day; null if the value is neither seconds nor a date. */
+    /**
+     * The delay, of at most a day. Null if the value is neither seconds nor a date, or asks for no
+     * delay, which would repeat a failing job at full speed.
+     */
     static @Nullable Duration parse(String value, Instant now) {
         String text = value.strip();
         if (text.matches("\\d+(\\.\\d+)?")) {
-            return Duration.ofMillis(
-                    (long) Math.min(Double.parseDouble(text) * 1000, (double) MAX.toMillis()));
+            return bounded((long) (Double.parseDouble(text) * 1000));
         }
         try {
             Duration delay =
                     Duration.between(
                             now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-            return Duration.ofMillis(Math.clamp(delay.toMillis(), 0, MAX.toMillis()));
+            return bounded(delay.toMillis());
         } catch (DateTimeParseException e) {
             return null;
         }
+    }
+
+    private static @Nullable Duration bounded(long millis) {
+        return millis <= 0 ? null : Duration.ofMillis(Math.min(millis, MAX.toMillis()));
     }
 }

@@ -1,0 +1,133 @@
+package io.rotamq.tools.work;
+
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
+import io.rotamq.tools.client.Packets;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection's subscription: asks for explicit settlement, falls back to PUBACK, and asks again
+ * to notice that the group has changed. Used on the event loop only.
+ */
+final class Subscription {
+    /** For SUBSCRIBE and UNSUBSCRIBE; publishes use the higher ones. */
+    static final int PACKET_ID = 1;
+
+    private static final int NOT_DURABLE = 0x83;
+
+    private final WorkSettings settings;
+    private final Consumer<MqttMessage> out;
+    private final boolean persistent;
+    private final boolean offersExplicit;
+
+    private @Nullable Terms terms;
+    private @Nullable String fallback;
+    private boolean pending;
+    private boolean askedForExplicit;
+
+    Subscription(
+            WorkSettings settings,
+            MqttMessage connAck,
+            boolean persistent,
+            Consumer<MqttMessage> out) {
+        this.settings = settings;
+        this.out = out;
+        this.persistent = persistent;
+        if (!settings.isShared()) {
+            fallback =
+                    "the filter does not start with $share/ (did the shell expand it?), so every"
+                            + " runner gets every message";
+        } else if (!"explicit"
+                .equals(Packets.userProperties(connAck).get(Delivery.SETTLE_PROPERTY))) {
+            fallback = "the broker does not offer it";
+        }
+        offersExplicit = fallback == null;
+        request(offersExplicit);
+    }
+
+    /** Null until it is granted. */
+    @Nullable Terms terms() {
+        return terms;
+    }
+
+    /** Why jobs are not settled explicitly; null if they are. */
+    @Nullable String fallback() {
+        return fallback;
+    }
+
+    /** Whether a SUBSCRIBE awaits its answer. */
+    boolean isPending() {
+        return pending;
+    }
+
+    /** Subscribes again, if the broker describes its groups. */
+    void refresh() {
+        if (!pending && terms != null && terms.results()) {
+            request(offersExplicit);
+        }
+    }
+
+    /** Takes a SUBACK; false if there is no usable subscription, and will be none. */
+    boolean answered(MqttMessage subAck) {
+        pending = false;
+        int code = Packets.reasonCode(subAck);
+        Terms before = terms;
+        if (code == NOT_DURABLE && askedForExplicit) {
+            notDurable(subAck);
+        } else if (code > 0 && code < Packets.FAILURE) {
+            terms = Terms.of(subAck, askedForExplicit, persistent);
+            fallback = askedForExplicit ? null : fallback;
+        } else {
+            // A refused repeat leaves the subscription as it was.
+            return before != null;
+        }
+        return true;
+    }
+
+    private void notDurable(MqttMessage subAck) {
+        if (terms == null) {
+            fallback =
+                    Objects.requireNonNullElse(
+                            Packets.text(subAck, MqttProperties.REASON_STRING),
+                            "the group is not durable");
+            request(false);
+        } else if (!terms.explicit() && Terms.of(subAck, false, persistent).results()) {
+            terms = Terms.of(subAck, false, persistent);
+        }
+    }
+
+    private void request(boolean explicit) {
+        pending = true;
+        askedForExplicit = explicit;
+        MqttProperties properties = new MqttProperties();
+        if (explicit) {
+            properties.add(new UserProperty("settle", "explicit"));
+        }
+        if (settings.isShared()) {
+            properties.add(new UserProperty("rotamq-describe", "group"));
+        }
+        settings.client()
+                .keyFilters()
+                .forEach(glob -> properties.add(new UserProperty("key-filter", glob)));
+        // A retained message would run again after every reconnect.
+        MqttSubscriptionOption option =
+                new MqttSubscriptionOption(
+                        MqttQoS.AT_LEAST_ONCE,
+                        false,
+                        false,
+                        RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
+        out.accept(
+                MqttMessageBuilders.subscribe()
+                        .messageId(PACKET_ID)
+                        .addSubscription(settings.filter(), option)
+                        .properties(properties)
+                        .build());
+    }
+}
