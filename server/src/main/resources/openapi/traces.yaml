@@ -89,7 +89,8 @@ components:
         time: {type: integer, format: int64, description: Milliseconds since 1970 by the node's clock.}
         node: {type: string}
         sequence: {type: integer, description: Position among the node's events.}
-        type: {type: string, enum: [connect, publish, match, exclude, queue, choose, forward, receive, send, ack, return, drop, refuse, disconnect]}
+        type: {type: string, enum: [connect, publish, match, exclude, queue, choose, forward, receive, send, ack, return, drop, refuse, disconnect,
+                                    dead_letter]}
         text: {type: string}
         message: {type: string, description: The same for all copies; STREAM/PARTITION/OFFSET for a record of a stream.}
         topic: {type: string}

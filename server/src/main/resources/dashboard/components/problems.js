@@ -13,6 +13,7 @@ const KINDS = {
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
   stuck_job: ["Stuck job", "bad"],
+  dead_letters_expiring: ["Dead letters expiring", "bad"],
   disk_quota: ["Disk quota", "warn"],
   growing: ["Growing backlog", "warn"],
   lagging: ["Lagging", "warn"],
@@ -32,6 +33,7 @@ const FIXES = {
   stuck_job: "If it hangs, disconnect it on its page. With an acknowledgement timeout, such jobs return by themselves.",
   paused: "Resume it on the group's page.",
   dead_letters: "Redrive or discard them on the group's page.",
+  dead_letters_expiring: "Redrive or discard them on the group's page, or raise the limit on the stream's page.",
 };
 
 /** @param {Api.Problem} problem */

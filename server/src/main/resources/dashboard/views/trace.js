@@ -19,6 +19,7 @@ const TONES = {
   return: "warn",
   exclude: "warn",
   disconnect: "warn",
+  dead_letter: "bad",
   drop: "bad",
   refuse: "bad",
 };

@@ -29,8 +29,10 @@ import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.rule.RuleStore;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.stream.DeadLetterStore;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.trace.Tracer;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -62,6 +64,7 @@ public final class Node {
     private final Shard[] shards;
     private final Submissions submissions;
     private final Streams streams;
+    private final DeadLetterStore deadLetterStore;
     private final Tracer tracer;
 
     /**
@@ -90,6 +93,7 @@ public final class Node {
             checkPagingSupport();
         }
         this.streams = new Streams(port, seed);
+        this.deadLetterStore = new DeadLetterStore(streams);
         for (int i = 0; i < shards.length; i++) {
             shards[i] = new Shard(this, i, seed);
         }
@@ -224,6 +228,11 @@ public final class Node {
     /** Disabled until they are {@linkplain Streams#open opened}. */
     public Streams streams() {
         return streams;
+    }
+
+    @Internal
+    public DeadLetterStore deadLetterStore() {
+        return deadLetterStore;
     }
 
     /** Publishes messages for callers without an MQTT session. */

@@ -114,7 +114,7 @@ public final class Shard {
                 new RetainedWriter(
                         loop, shared.retained(), cluster == null ? null : cluster.retained());
         this.pipeline = newPipeline(dispatcher);
-        this.deadLetters = new DeadLetterPublisher(pipeline, meter);
+        this.deadLetters = new DeadLetterPublisher(pipeline, node.deadLetterStore(), index, meter);
         SessionAuthorization authorization =
                 new SessionAuthorization(meter, ports.authenticator(), ports.authorizer());
         this.lifecycle =

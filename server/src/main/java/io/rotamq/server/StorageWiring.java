@@ -64,6 +64,10 @@ record StorageWiring(
         try {
             if (data != null) {
                 lifecycle.open(data.store(), data.logs(), data.slots());
+                streams.deadLetters()
+                        .enable(
+                                node.deadLetterStore(),
+                                configuration.node().data().toFile().getTotalSpace());
             }
         } catch (StoreException e) {
             throw new StartException(

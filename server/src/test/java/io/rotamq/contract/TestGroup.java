@@ -10,6 +10,7 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +21,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A group of one type with a name of its own. Only its creation depends on its kind. Jobs are
@@ -65,8 +69,17 @@ final class TestGroup implements AutoCloseable {
     /** Declares the group with a dead-letter topic and these options, as names and values. */
     void create(Object... options) {
         Map<String, Object> group = map(options);
-        group.putAll(
-                Map.of("share", name, "filter", name + "/#", "dead-letter-topic", "dead/" + name));
+        group.put("dead-letter-topic", "dead/" + name);
+        create(group);
+    }
+
+    /** Declares the group with only these options. */
+    void createWithoutTopic(Object... options) {
+        create(map(options));
+    }
+
+    private void create(Map<String, Object> group) {
+        group.putAll(Map.of("share", name, "filter", name + "/#"));
         if (type.isDurable()) {
             group.put("type", type.strategy());
             // A stalled link must not make a filtered member's keys be skipped.
@@ -255,6 +268,35 @@ final class TestGroup implements AutoCloseable {
             letters.add(describe(more));
         }
         assertThat(letters).as("dead letters").containsExactlyInAnyOrder(expected);
+    }
+
+    /**
+     * Waits until the group is finished, and asserts its stored letters, each as "job reason
+     * attempts detail".
+     */
+    void assertStoredLetters(String... expected) {
+        await().untilAsserted(
+                        () -> assertThat(storedLetters()).containsExactlyInAnyOrder(expected));
+        awaitFinished();
+        assertThat(storedLetters()).containsExactlyInAnyOrder(expected);
+    }
+
+    private List<String> storedLetters() {
+        HttpResponse<String> answer =
+                brokers.send(2, "GET", "/api/v1/group/dead-letters?share=" + name, null);
+        // The stream for the first letter may have no leader yet.
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return JsonMapper.shared()
+                .readTree(answer.body())
+                .path("items")
+                .valueStream()
+                .map(
+                        each ->
+                                Stream.of("payload", "reason", "attempts", "detail")
+                                        .map(key -> each.path(key).asString())
+                                        .collect(Collectors.joining(" "))
+                                        .strip())
+                .toList();
     }
 
     private String describe(Received letter) {

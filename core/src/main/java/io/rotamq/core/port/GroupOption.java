@@ -192,8 +192,8 @@ public record GroupOption<T>(
                             "Dead-letter topic",
                             """
                             Where a message is published when it is given up. Without a topic, or
-                            without a subscription to it, the message is dropped, counted and
-                            logged.
+                            without a subscription to it, the message is kept in the stream
+                            `rotamq-dead-letters`; with storage off it is dropped and counted.
                             """);
     public static final GroupOption<OnReject> ON_REJECT =
             option("on-reject", BOTH, new OneOf<>(OnReject.class), OnReject.DISCARD)

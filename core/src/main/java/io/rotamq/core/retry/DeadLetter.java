@@ -2,6 +2,10 @@ package io.rotamq.core.retry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.trace.EventBuilder;
+import io.rotamq.core.trace.TraceEvent.Field;
+import io.rotamq.core.trace.TraceEvent.Step;
+import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -43,6 +47,18 @@ public record DeadLetter(Publish original, String publisher, String subscription
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(properties::put);
         return new Publish(topic, original.payload(), 1, false, false, 0, -1, properties.array());
+    }
+
+    /** The event that ends its original's trace, still without that message's identifier. */
+    public EventBuilder trace(Tracer tracer) {
+        return tracer.event(Step.DEAD_LETTER)
+                .topic(original.topic())
+                .group(subscription)
+                .client(failure.consumer())
+                .involving(publisher)
+                .with(Field.REASON, failure.reason().label())
+                .with(Field.ATTEMPT, failure.attempts())
+                .with(Field.DETAIL, failure.detail().isEmpty() ? null : failure.detail());
     }
 
     /** Truncates between characters: a {@code $queue/} filter grows when it is spelled out. */

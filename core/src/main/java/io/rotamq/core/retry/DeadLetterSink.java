@@ -4,6 +4,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes dead letters. One per shard, used on that shard's loop. */
 @FunctionalInterface
@@ -12,7 +13,7 @@ public interface DeadLetterSink {
     enum Outcome {
         /** As safe as an acknowledged publish: the original may be deleted. */
         PUBLISHED,
-        /** No subscription matches the topic. */
+        /** No subscription matches the topic, and the node has no default stream for it. */
         UNMATCHED,
         /** No room in memory, in a backlog or on disk: keep the original and try again later. */
         REFUSED
@@ -20,11 +21,11 @@ public interface DeadLetterSink {
 
     /**
      * Routes a dead letter like any publish, so it must not be called during a delivery or another
-     * publish.
+     * publish. Without a topic, or a subscription to it, the letter goes to the default stream.
      *
      * @param done called once on the same shard, possibly before this returns
      */
-    void publish(DeadLetter letter, TopicName topic, Consumer<Outcome> done);
+    void publish(DeadLetter letter, @Nullable TopicName topic, Consumer<Outcome> done);
 
     /**
      * Gives a dead letter's original to a plain group alone. {@link Outcome#UNMATCHED} if the group

@@ -170,24 +170,39 @@ final class RetryScheduler {
                         message.publisher().clientId(),
                         group.toString(),
                         retry.failure);
-        if (topic == null) {
-            drop(group, retry, "no dead-letter-topic is set");
-        } else if (letter.isRepeated()) {
-            drop(group, retry, "it is a dead letter already");
-        } else {
-            retry.publishing = true;
-            port.deadLetters()
-                    .publish(letter, topic, outcome -> published(group, retry, topic, outcome));
-        }
+        retry.publishing = true;
+        // Publishing a dead letter again could loop.
+        port.deadLetters()
+                .publish(
+                        letter,
+                        letter.isRepeated() ? null : topic,
+                        outcome -> published(group, retry, letter, topic, outcome));
     }
 
     private void published(
-            Group group, Retry retry, TopicName topic, DeadLetterSink.Outcome outcome) {
+            Group group,
+            Retry retry,
+            DeadLetter letter,
+            @Nullable TopicName topic,
+            DeadLetterSink.Outcome outcome) {
         switch (outcome) {
-            case PUBLISHED -> remove(group, retry);
-            case UNMATCHED -> drop(group, retry, "nobody subscribes to " + topic);
+            case PUBLISHED -> {
+                if (meter.tracer().isOn()) {
+                    letter.trace(meter.tracer()).message(retry.entry.message()).record();
+                }
+                remove(group, retry);
+            }
+            case UNMATCHED -> drop(group, retry, whyUnmatched(letter, topic));
             case REFUSED -> retry.publishing = false;
         }
+    }
+
+    private static String whyUnmatched(DeadLetter letter, @Nullable TopicName topic) {
+        if (letter.isRepeated()) {
+            return "it is a dead letter already";
+        }
+        return (topic == null ? "no dead-letter-topic is set" : "nobody subscribes to " + topic)
+                + ", and storage is off";
     }
 
     private void drop(Group group, Retry retry, String why) {

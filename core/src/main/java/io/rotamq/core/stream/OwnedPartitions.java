@@ -14,7 +14,9 @@ import io.rotamq.core.stream.dispatch.DurableSubscription;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -56,6 +58,7 @@ public final class OwnedPartitions {
     private StreamDefinition definition;
     private long appended;
     private long nextRetention;
+    private boolean checkingDeadLetters;
     private boolean stopped;
 
     public OwnedPartitions(StreamDefinition definition, StreamShard home) {
@@ -366,8 +369,32 @@ public final class OwnedPartitions {
         subscriptions.values().forEach(DurableSubscription::tick);
         if (now >= nextRetention || retention.isPassDue()) {
             nextRetention = now + RETENTION_MILLIS;
-            retention.enforce(definition.retention(), loop.clock().wallMillis());
+            enforceRetention();
             subscriptions.values().forEach(DurableSubscription::refreshAges);
+        }
+    }
+
+    private void enforceRetention() {
+        Retention limits = definition.retention();
+        if (!definition.key().equals(DefaultDeadLetters.KEY) || limits.equals(Retention.FOREVER)) {
+            retention.enforce(limits, loop.clock().wallMillis());
+        } else if (!checkingDeadLetters) {
+            checkingDeadLetters = true;
+            Runnable enforce =
+                    () -> {
+                        checkingDeadLetters = false;
+                        if (!stopped) {
+                            retention.enforce(definition.retention(), loop.clock().wallMillis());
+                        }
+                    };
+            deadLetterOperations.<List<Boolean>>submit(
+                    done ->
+                            Callback.all(
+                                    partitions(),
+                                    (each, checked) ->
+                                            deadLettersOf(each).beforeRetention(limits, checked),
+                                    done),
+                    Callback.of(_ -> enforce.run(), _ -> enforce.run()));
         }
     }
 

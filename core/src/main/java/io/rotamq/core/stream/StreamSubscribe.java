@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -114,7 +115,8 @@ public final class StreamSubscribe {
     }
 
     private Admission admitConsumer(SubscriptionFilter group, int qos) {
-        if (streams.catalog().streams().isEmpty()) {
+        if (DefaultDeadLetters.isAllOf(streams.catalog())
+                && streams.catalog().serving(group).isEmpty()) {
             // Without streams these properties have no meaning, and clients may use them freely.
             if (property("subscription-type") != null) {
                 streams.host()

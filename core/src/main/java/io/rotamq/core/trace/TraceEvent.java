@@ -25,7 +25,8 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         RETURN,
         DROP,
         REFUSE,
-        DISCONNECT
+        DISCONNECT,
+        DEAD_LETTER
     }
 
     /** The attributes of an event. */

@@ -88,6 +88,7 @@ final class EventView {
                             + part(", packet ", "packet-id")
                             + ")";
             case "drop" -> dropped();
+            case "dead_letter" -> deadLettered();
             case "refuse" ->
                     (get("operation").equals("connection") ? "closed the " : "refused a ")
                             + get("operation")
@@ -161,6 +162,18 @@ final class EventView {
                 + part(", client ", "client")
                 + part(", group ", "group")
                 + part(", node ", "peer")
+                + part(": ", "detail");
+    }
+
+    private String deadLettered() {
+        return get("topic")
+                + " is a dead letter of "
+                + get("group")
+                + " ("
+                + get("reason")
+                + part(" by ", "client")
+                + part(", attempt ", "attempt")
+                + ")"
                 + part(": ", "detail");
     }
 

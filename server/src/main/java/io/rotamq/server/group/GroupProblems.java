@@ -107,6 +107,19 @@ final class GroupProblems {
         return this;
     }
 
+    GroupProblems expiringDeadLetters(boolean expiring) {
+        if (expiring) {
+            add(
+                    "dead_letters_expiring",
+                    "The oldest dead letters are near their stream's limit of age or size, and will"
+                            + " be removed",
+                    "Redrive or discard them with rotamq groups dead-letters "
+                            + argument
+                            + ", or raise the limit with rotamq streams update");
+        }
+        return this;
+    }
+
     /**
      * @param waiting the dead letters that await a decision
      * @param rejected the deliveries that members rejected
@@ -148,7 +161,7 @@ final class GroupProblems {
     static Optional<Problem> unread(
             GroupName name, @Nullable TopicName topic, GroupDirectory groups) {
         if (topic == null
-                || groups.streams().capturing(topic).isPresent()
+                || groups.streams().deadLetters().keepsByDefault()
                 || !groups.node()
                         .streams()
                         .host()
@@ -163,8 +176,7 @@ final class GroupProblems {
                         DeadLetterProblems.UNREACHABLE,
                         "Dead letters are dropped, because nothing stores or subscribes to "
                                 + topic,
-                        "Keep them in a stream with rotamq groups dead-letters NAME --store, or"
-                                + " subscribe to the topic"));
+                        "Set storage.enabled to true, or subscribe to the topic"));
     }
 
     /** The rules that match no group, while one with nearly their name exists. */

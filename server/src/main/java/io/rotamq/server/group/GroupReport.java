@@ -175,6 +175,8 @@ final class GroupReport {
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .progress(view.path("connected").asInt(0))
                         .disk(merger.diskUsed(group.name()))
+                        .expiringDeadLetters(
+                                deadLetters.expiring().contains(group.name().toString()))
                         .deadLetters(waiting, view.path("refused").asLong(0), groups)
                         .list();
         return view.set("problems", ApiJson.MAPPER.valueToTree(problems));
@@ -183,13 +185,7 @@ final class GroupReport {
     /** Returns how many await a decision. */
     private long deadLetters(ObjectNode view, GroupState group) {
         TopicName topic = group.retry().deadLetterTopic();
-        String stream =
-                topic == null
-                        ? null
-                        : groups.streams()
-                                .capturing(topic)
-                                .map(StreamDefinition::name)
-                                .orElse(null);
+        String stream = groups.streams().deadLetters().streamOf(group.name().subscription());
         long waiting = deadLetters.byGroup().getOrDefault(group.name().toString(), 0L);
         view.put("topic", Objects.toString(topic, null))
                 .put("stream", stream)

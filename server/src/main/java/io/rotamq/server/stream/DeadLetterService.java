@@ -1,12 +1,13 @@
 package io.rotamq.server.stream;
 
-import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.DeadLetterStore;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -31,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Internal. The stored dead letters of plain and durable groups, as blocking calls; never for a
- * shard's thread. A group's letters are in the stream that captures its dead-letter topic, or in
- * one that was created for an earlier topic.
+ * shard's thread. A group's letters are in the stream that captures its dead-letter topic, in one
+ * that was created for an earlier topic, or in the default stream.
  */
 public final class DeadLetterService {
     public static final int MAX_LISTED = 1_000;
@@ -40,21 +41,27 @@ public final class DeadLetterService {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterService.class);
     private static final Pattern ID = Pattern.compile("([^:]+):([0-9]{1,3}):([0-9]{1,18})");
-    private static final RoutingKey CREATED_KEY = new RoutingKey.UserProperty(Catalog.ORIGINAL_KEY);
+
     private static final long MAX_PAGE_BYTES = 4 << 20;
+    private static final long MIN_DEFAULT_BYTES = 16 << 20;
 
     /** After this time a request to decide all letters ends with those that it has done. */
     private static final long WORK_NANOS = 10_000_000_000L;
 
+    /** The default stream may take a twentieth of the disk. */
+    private static final int DISK_SHARES = 20;
+
     private final Streams streams;
+    private volatile @Nullable DeadLetterStore defaultStore;
 
     /**
      * The letters that await a decision.
      *
      * @param byGroup by {@code $share/name/filter}
      * @param complete false if a partition did not answer, or has not been scanned to its end yet
+     * @param expiring the groups with a letter that retention will soon remove
      */
-    public record Counts(Map<String, Long> byGroup, boolean complete) {
+    public record Counts(Map<String, Long> byGroup, boolean complete, Set<String> expiring) {
         public long of(SubscriptionFilter group) {
             return byGroup.getOrDefault(group.toString(), 0L);
         }
@@ -98,6 +105,34 @@ public final class DeadLetterService {
         this.streams = streams;
     }
 
+    /** From now on, dead letters that no topic takes are kept. */
+    public void enable(DeadLetterStore store, long diskBytes) {
+        store.enable(Math.max(diskBytes / DISK_SHARES, MIN_DEFAULT_BYTES));
+        defaultStore = store;
+    }
+
+    /** The stream that keeps the group's new letters; null if there is none. */
+    public @Nullable String streamOf(SubscriptionFilter group) {
+        TopicName topic = topicOf(group);
+        Optional<StreamDefinition> own =
+                topic == null ? Optional.empty() : streams.catalog().capturing(topic);
+        DeadLetterStore store = defaultStore;
+        if (own.isPresent() || store == null) {
+            return own.map(StreamDefinition::name).orElse(null);
+        }
+        return topic == null || !hasSubscriber(group, topic) ? store.name().orElse(null) : null;
+    }
+
+    /** Whether a subscription other than the group's own matches the topic. */
+    private boolean hasSubscriber(SubscriptionFilter group, TopicName topic) {
+        return !streams.host().routes().match(topic).without(group.toString()).isEmpty();
+    }
+
+    /** Whether this node keeps the letters that no topic takes. */
+    public boolean keepsByDefault() {
+        return defaultStore != null;
+    }
+
     /** Of the whole cluster. */
     public Counts counts() {
         List<Result.Request<List<DeadLetterReply>>> requests = new ArrayList<>();
@@ -125,6 +160,7 @@ public final class DeadLetterService {
 
     private static Counts sum(List<Result.Request<List<DeadLetterReply>>> requests) {
         Map<String, Long> byGroup = new TreeMap<>();
+        Set<String> expiring = new HashSet<>();
         boolean complete = true;
         for (Result<List<DeadLetterReply>> pending :
                 requests.stream().map(Result::start).toList()) {
@@ -133,12 +169,13 @@ public final class DeadLetterService {
                     reply.counts()
                             .forEach((group, count) -> byGroup.merge(group, count, Long::sum));
                     complete &= reply.unscanned() == 0;
+                    expiring.addAll(reply.expiring());
                 }
             } catch (StreamException e) {
                 complete = false;
             }
         }
-        return new Counts(byGroup, complete);
+        return new Counts(byGroup, complete, expiring);
     }
 
     /** Up to {@code limit} letters after the one with this identifier; fewer if they are large. */
@@ -169,17 +206,7 @@ public final class DeadLetterService {
             } while (!more && !reply.listed().isEmpty());
             total += reply.count(group.toString());
         }
-        TopicName topic = topicOf(group);
-        return new Page(
-                letters,
-                total,
-                more ? letters.getLast().id() : null,
-                topic == null
-                        ? null
-                        : streams.catalog()
-                                .capturing(topic)
-                                .map(StreamDefinition::name)
-                                .orElse(null));
+        return new Page(letters, total, more ? letters.getLast().id() : null, streamOf(group));
     }
 
     private static Letter letter(Place place, StreamRecord record) {
@@ -318,7 +345,8 @@ public final class DeadLetterService {
     private List<Place> places(Set<TopicName> topics) {
         List<Place> places = new ArrayList<>();
         for (StreamDefinition stream : streams.catalog().streams()) {
-            if (stream.key().equals(CREATED_KEY) || topics.stream().anyMatch(stream::captures)) {
+            if (stream.key().equals(DefaultDeadLetters.KEY)
+                    || topics.stream().anyMatch(stream::captures)) {
                 stream.indexes().forEach(each -> places.add(new Place(stream.name(), each)));
             }
         }

@@ -9,6 +9,7 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.config.settings.StreamSettings;
@@ -173,7 +174,8 @@ public final class StreamLifecycle {
                     }
                 });
         String encoded = value.await();
-        if (!encoded.isEmpty() && !CatalogVersion.decode(encoded).catalog().streams().isEmpty()) {
+        if (!encoded.isEmpty()
+                && !DefaultDeadLetters.isAllOf(CatalogVersion.decode(encoded).catalog())) {
             throw StreamException.conflict(
                     "the cluster has streams, so every node needs storage.enabled: true");
         }

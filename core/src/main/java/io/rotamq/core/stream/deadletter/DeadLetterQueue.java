@@ -7,6 +7,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.dispatch.DeadLetterIndex;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Internal;
@@ -38,6 +39,7 @@ public final class DeadLetterQueue {
     private final Partition partition;
     private final EventLoop loop;
     private final Groups groups;
+    private final RetentionWarning warning;
 
     /** By group, the offset before which an earlier release has redriven every letter. */
     private final Map<String, Long> redrivenBefore = new HashMap<>();
@@ -61,6 +63,15 @@ public final class DeadLetterQueue {
         this.partition = partition;
         this.loop = loop;
         this.groups = groups;
+        this.warning = new RetentionWarning(stream, partition, loop);
+    }
+
+    /** Call before retention is enforced, so that it removes no letter unseen or unannounced. */
+    public void beforeRetention(Retention retention, Callback<Boolean> then) {
+        handle(
+                DeadLetterRequest.COUNT,
+                loop.now(),
+                then.after(_ -> warning.check(retention, index, then)));
     }
 
     /**
@@ -117,7 +128,7 @@ public final class DeadLetterQueue {
     }
 
     private void scan(long end, Callback<Boolean> then) {
-        index.trim(partition.start());
+        forgetRemoved();
         if (index.scanned() >= end) {
             then.done(true);
             return;
@@ -136,6 +147,21 @@ public final class DeadLetterQueue {
                                 scan(end, then);
                             }
                         }));
+    }
+
+    private void forgetRemoved() {
+        for (String group : index.groupsBefore(partition.start())) {
+            long before = index.counts().getOrDefault(group, 0L);
+            index.removeBefore(group, partition.start());
+            loop.meter()
+                    .drop(
+                            DropReason.RETENTION,
+                            before - index.counts().getOrDefault(group, 0L),
+                            LogSubject.of("group", group),
+                            "dead letters removed from stream " + stream);
+            saved = -MAX_UNSAVED; // or a restart would count them again
+        }
+        index.scannedTo(partition.start());
     }
 
     private void index(StreamRecord record) {
@@ -175,7 +201,8 @@ public final class DeadLetterQueue {
                                                 index.counts(),
                                                 Math.max(0, end - index.scanned()),
                                                 listed,
-                                                decided)));
+                                                decided,
+                                                warning.groups(index))));
         switch (request.action()) {
             case COUNT -> reply.done(true);
             case LIST -> list(chosen, listed, 0, reply);

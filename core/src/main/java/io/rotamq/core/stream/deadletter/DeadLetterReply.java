@@ -15,10 +15,15 @@ import java.util.TreeMap;
  * @param unscanned records that the counts do not cover yet; each request scans more of them
  * @param listed for a list
  * @param decided the offsets that were redriven or discarded
+ * @param expiring the groups with a letter that the stream's retention will soon remove
  */
 @Internal
 public record DeadLetterReply(
-        Map<String, Long> counts, long unscanned, List<StreamRecord> listed, List<Long> decided) {
+        Map<String, Long> counts,
+        long unscanned,
+        List<StreamRecord> listed,
+        List<Long> decided,
+        List<String> expiring) {
     public long count(String group) {
         return counts.getOrDefault(group, 0L);
     }
@@ -27,7 +32,8 @@ public record DeadLetterReply(
         return out.list(counts.entrySet(), each -> out.text(each.getKey()).number(each.getValue()))
                 .number(unscanned)
                 .list(listed, each -> out.number(each.offset()).bytes(each.encoded()))
-                .list(decided, out::number);
+                .list(decided, out::number)
+                .list(expiring, out::text);
     }
 
     public static DeadLetterReply read(Decoder in) {
@@ -38,6 +44,7 @@ public record DeadLetterReply(
                 counts,
                 in.number(),
                 in.list(() -> new StreamRecord(in.number(), in.bytes())),
-                in.list(in::number));
+                in.list(in::number),
+                in.hasMore() ? in.list(in::text) : List.of());
     }
 }

@@ -91,10 +91,11 @@ public final class DeadLetterIndex {
         }
     }
 
-    /** Forgets what retention has removed. */
-    public void trim(long start) {
-        List.copyOf(groups.keySet()).forEach(group -> removeBefore(group, start));
-        scannedTo(start);
+    /** The groups that have a letter before that offset. */
+    public List<String> groupsBefore(long end) {
+        return groups.keySet().stream()
+                .filter(group -> offsets(group, 0, 1).stream().anyMatch(first -> first < end))
+                .toList();
     }
 
     /** The lowest offsets of a group's letters at or after {@code from}. */

@@ -12,7 +12,6 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
-import java.util.function.Consumer;
 
 /**
  * Gives records up. A record stays unacknowledged, and holds its key, until its dead letter is
@@ -37,31 +36,11 @@ public final class DeadLetters {
 
     private void load(Delivery delivery, Failure failure) {
         PartitionDispatcher dispatcher = delivery.dispatcher;
-        TopicName topic = context.options().retry().deadLetterTopic();
         if (dispatcher.isClosed() || !dispatcher.isRetained(delivery.offset)) {
             dispatcher.finish(delivery);
             return;
         }
-        if (topic == null) {
-            context.drop(
-                    SubscriptionCounter.DISCARDED,
-                    DropReason.MAX_ATTEMPTS,
-                    event -> DispatchTrace.describe(event, delivery));
-            dispatcher.finish(delivery);
-            return;
-        }
-        Runnable retry =
-                () -> context.after(PartitionReader.RETRY_MILLIS, () -> load(delivery, failure));
         Partition partition = dispatcher.reader.partition;
-        Consumer<DeadLetterSink.Outcome> published =
-                outcome -> {
-                    if (outcome == DeadLetterSink.Outcome.PUBLISHED) {
-                        context.count(SubscriptionCounter.DEAD_LETTERED);
-                        dispatcher.finish(delivery);
-                    } else {
-                        retry.run();
-                    }
-                };
         partition.recordAt(
                 delivery.offset,
                 Callback.of(
@@ -69,15 +48,40 @@ public final class DeadLetters {
                                 found.filter(record -> record.offset() == delivery.offset)
                                         .ifPresentOrElse(
                                                 record ->
-                                                        sink.publish(
-                                                                letter(partition, record, failure),
-                                                                topic,
-                                                                published),
-                                                retry),
+                                                        publish(
+                                                                delivery,
+                                                                letter(partition, record, failure)),
+                                                () -> retry(delivery, failure)),
                         problem -> {
                             context.storageFailed(problem);
-                            retry.run();
+                            retry(delivery, failure);
                         }));
+    }
+
+    private void publish(Delivery delivery, DeadLetter letter) {
+        TopicName topic = context.options().retry().deadLetterTopic();
+        sink.publish(
+                letter,
+                topic,
+                outcome -> {
+                    if (outcome == DeadLetterSink.Outcome.PUBLISHED) {
+                        context.count(SubscriptionCounter.DEAD_LETTERED);
+                        DispatchTrace.deadLettered(delivery, letter);
+                        delivery.dispatcher.finish(delivery);
+                    } else if (outcome == DeadLetterSink.Outcome.UNMATCHED && topic == null) {
+                        context.drop(
+                                SubscriptionCounter.DISCARDED,
+                                DropReason.MAX_ATTEMPTS,
+                                event -> DispatchTrace.describe(event, delivery));
+                        delivery.dispatcher.finish(delivery);
+                    } else {
+                        retry(delivery, letter.failure());
+                    }
+                });
+    }
+
+    private void retry(Delivery delivery, Failure failure) {
+        context.after(PartitionReader.RETRY_MILLIS, () -> load(delivery, failure));
     }
 
     private DeadLetter letter(Partition partition, StreamRecord record, Failure failure) {

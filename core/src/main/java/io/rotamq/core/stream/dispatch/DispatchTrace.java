@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent.Field;
@@ -43,6 +44,13 @@ final class DispatchTrace {
         Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
         if (tracer.isOn()) {
             describe(tracer.event(Step.RETURN), delivery).with(Field.REASON, reason).record();
+        }
+    }
+
+    static void deadLettered(Delivery delivery, DeadLetter letter) {
+        Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
+        if (tracer.isOn()) {
+            describe(letter.trace(tracer), delivery).record();
         }
     }
 

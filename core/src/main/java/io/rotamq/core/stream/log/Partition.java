@@ -137,7 +137,7 @@ public final class Partition implements PartitionWriter {
     }
 
     /** The {@linkplain StreamRecord#position byte position} at {@link #end}. */
-    long endPosition() {
+    public long endPosition() {
         return endPosition;
     }
 
@@ -331,7 +331,7 @@ public final class Partition implements PartitionWriter {
      * Finds the first record that passes a test which all later ones pass too, or the end. Gallops
      * from the start, since retention looks for something near it.
      */
-    void search(Predicate<StreamRecord> test, Callback<Long> then) {
+    public void search(Predicate<StreamRecord> test, Callback<Long> then) {
         search(test, start, end, 64, then);
     }
 

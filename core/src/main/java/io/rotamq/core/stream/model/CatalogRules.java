@@ -44,7 +44,8 @@ final class CatalogRules {
         }
         for (TopicFilter filter : stream.topics()) {
             if (RESERVED.matcher(filter.toString()).matches()
-                    && !filter.toString().startsWith(PRESENCE)) {
+                    && !filter.toString().startsWith(PRESENCE)
+                    && !filter.equals(DefaultDeadLetters.FILTER)) {
                 throw invalid(stream, "topics: " + filter + " is reserved for the broker");
             }
         }

@@ -24,7 +24,7 @@ public final class Decoder {
     }
 
     /** Whether an optional field follows that earlier releases did not write. */
-    boolean hasMore() {
+    public boolean hasMore() {
         return at < in.length;
     }
 

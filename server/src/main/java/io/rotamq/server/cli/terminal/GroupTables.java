@@ -130,7 +130,7 @@ public final class GroupTables {
 
     private static void scale(JsonNode group, Table facts) {
         JsonNode letters = group.path("dead-letters");
-        if (letters.hasNonNull("topic")) {
+        if (letters.hasNonNull("topic") || letters.path("waiting").asLong(0) > 0) {
             facts.add(
                     "dead letters",
                     letters.hasNonNull("stream")

@@ -1,0 +1,74 @@
+package io.rotamq.core.stream.deadletter;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.dispatch.DeadLetterIndex;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Retention;
+import java.util.List;
+
+/**
+ * Finds the groups whose dead letters are near a retention limit of their partition, and logs each
+ * when it gets there. Owned by the stream's shard.
+ */
+final class RetentionWarning {
+    private static final EventType EXPIRING = EventType.warning("dead_letters_expiring");
+
+    /** The share of a limit from which a letter is near it: 3.5 days before the end of 14. */
+    private static final double NEAR = 0.75;
+
+    private final String stream;
+    private final Partition partition;
+    private final EventLoop loop;
+    private List<String> groups = List.of();
+
+    RetentionWarning(String stream, Partition partition, EventLoop loop) {
+        this.stream = stream;
+        this.partition = partition;
+        this.loop = loop;
+    }
+
+    /** As of the latest {@link #check}, of those that still have letters. */
+    List<String> groups(DeadLetterIndex index) {
+        return groups.stream().filter(index.counts()::containsKey).toList();
+    }
+
+    void check(Retention retention, DeadLetterIndex index, Callback<Boolean> then) {
+        if (index.counts().isEmpty()) {
+            groups = List.of();
+            then.done(true);
+            return;
+        }
+        long time = near(loop.clock().wallMillis(), retention.maxAge());
+        long position = near(partition.endPosition(), retention.maxBytes());
+        long offset = near(partition.end(), retention.maxMessages());
+        partition.search(
+                record -> record.time() >= time && record.position() >= position,
+                then.after(
+                        safe -> {
+                            update(index.groupsBefore(Math.max(safe, offset)));
+                            then.done(true);
+                        }));
+    }
+
+    private static long near(long end, long limit) {
+        return limit == 0 ? Long.MIN_VALUE : end - (long) (limit * NEAR);
+    }
+
+    private void update(List<String> now) {
+        for (String group : now) {
+            if (!groups.contains(group)) {
+                loop.meter()
+                        .event(
+                                EXPIRING,
+                                LogSubject.of("group", group),
+                                "the retention of stream "
+                                        + stream
+                                        + " will soon remove dead letters that await a decision");
+            }
+        }
+        groups = now;
+    }
+}
