@@ -38,7 +38,7 @@ public final class MatchCache {
         Group[] live = new Group[match.groups().length];
         int count = 0;
         for (Group group : match.groups()) {
-            if (!sources.feeds(group.toString())) {
+            if (!sources.isBypassed(group.toString())) {
                 live[count++] = group;
             }
         }

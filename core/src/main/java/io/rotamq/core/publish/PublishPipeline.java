@@ -148,7 +148,8 @@ public final class PublishPipeline {
         long posted = fanOut.postedShards(match);
         PendingCommit commit = persistence.begin(match, message, posted, mustStore);
         if (stream != null) {
-            stream.append(message, loop.index(), commit == null ? null : commit.awaitAppend());
+            stream.append(
+                    message, match, loop.index(), commit == null ? null : commit.awaitAppend());
         }
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.

@@ -10,10 +10,12 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupMembers;
 import io.rotamq.core.share.KeyOwnerResolver;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -119,6 +121,27 @@ public final class Routes {
     public @Nullable Group group(String shareName, TopicFilter filter) {
         Route.Entry entry = groups.get(identity(shareName, filter));
         return entry == null ? null : entry.group();
+    }
+
+    @Internal
+    public @Nullable Group group(SubscriptionFilter filter) {
+        return group(String.valueOf(filter.shareName()), filter.filter());
+    }
+
+    /** The shard that owns the group, whenever it exists. */
+    @Internal
+    public int ownerOf(SubscriptionFilter filter) {
+        return Math.floorMod(filter.hashCode() * 0x9E37_79B9 >>> 7, shards);
+    }
+
+    /** Sends the backlog of a group, present or future, to a sink; null for its members again. */
+    @Internal
+    public void divert(SubscriptionFilter filter, @Nullable BacklogSink sink, boolean queues) {
+        sources.divert(filter.toString(), sink, queues);
+        Group group = group(filter);
+        if (group != null) {
+            group.takeSinkFrom(sources);
+        }
     }
 
     /** Calls {@code sink} with every group. */
@@ -256,7 +279,7 @@ public final class Routes {
     }
 
     private Route.Entry createGroup(SubscriptionFilter filter) {
-        int owner = Math.floorMod(filter.hashCode() * 0x9E37_79B9 >>> 7, shards);
+        int owner = ownerOf(filter);
         String shareName = String.valueOf(filter.shareName());
         Group group =
                 Group.create(
@@ -265,6 +288,7 @@ public final class Routes {
         groups.put(identity(filter), entry);
         // The rules may have changed before the group became visible to other threads.
         group.reconfigure(settingsOf(filter));
+        group.takeSinkFrom(sources);
         return entry;
     }
 

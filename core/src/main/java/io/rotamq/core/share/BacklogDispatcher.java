@@ -2,6 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -117,6 +118,10 @@ final class BacklogDispatcher {
         if (group.isPaused()) {
             return Outcome.AWAITS_ANY_MEMBER;
         }
+        BacklogSink sink = group.sink();
+        if (sink != null && group.backlog.policy().keyOwner() == null) {
+            return divert(group, next, sink);
+        }
         Member member = dispatcher.choose(group, group.backlog.policy(), message, queue);
         if (group.isPaused()) {
             // A member has just disconnected, and its messages must be dispatched first.
@@ -139,6 +144,20 @@ final class BacklogDispatcher {
             return Outcome.AWAITS_ANY_MEMBER;
         }
         accounting.discard(group, next, reason);
+        return Outcome.REMOVED;
+    }
+
+    private Outcome divert(Group group, BacklogEntry next, BacklogSink sink) {
+        if (!sink.hasRoom()) {
+            return Outcome.AWAITS_ANY_MEMBER;
+        }
+        if (next.take()) {
+            sink.take(next.message(), next.ref());
+            accounting.endPreviousDelivery(next);
+        } else {
+            group.backlog.resumed(next);
+        }
+        accounting.dequeued(group, next);
         return Outcome.REMOVED;
     }
 

@@ -60,7 +60,10 @@ public final class Dispatcher {
      */
     public @Nullable Backpressure publish(Group group, Message message, @Nullable MessageRef ref) {
         GroupPolicy policy = group.policy();
-        if (policy.ordersByKey() || group.hasPending(message.qos()) || group.isPaused()) {
+        if (policy.ordersByKey()
+                || group.hasPending(message.qos())
+                || group.isPaused()
+                || group.sink() != null) {
             return backlog(group, policy, message, ref);
         }
         Member member = choose(group, policy, message, null);

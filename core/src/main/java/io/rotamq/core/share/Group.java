@@ -5,11 +5,14 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.source.BacklogSink;
+import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
 import io.rotamq.core.workload.PendingCounts;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +47,9 @@ public final class Group implements LogSubject {
 
     private volatile Roster roster = Roster.EMPTY;
     private volatile boolean ended;
+
+    /** Set if the group has become durable, so that its backlog goes to the stream. */
+    private volatile @Nullable BacklogSink sink;
 
     /** Switched on by any shard that finds the backlog above its high-water mark. */
     private final Backpressure backpressure = new Backpressure();
@@ -194,6 +200,33 @@ public final class Group implements LogSubject {
         }
     }
 
+    @Internal
+    public @Nullable BacklogSink sink() {
+        return sink;
+    }
+
+    @Internal
+    public synchronized void takeSinkFrom(GroupSources sources) {
+        sink = sources.sink(identity);
+    }
+
+    /**
+     * The deliveries, retries and pauses that keep parts of the backlog waiting. Owner shard only.
+     */
+    @Internal
+    public int blockers() {
+        return backlog.lockCount() + backlog.retrying() + pauses.get();
+    }
+
+    /** Whether messages may be on their way to or from another node. Owner shard only. */
+    @Internal
+    public boolean isInTransit() {
+        Member remote = policy.keyOwner();
+        return pauses.get() > 0
+                || backlog.handOver != HandOverStage.NONE
+                || (remote != null && remote.recipient().awaitsAnswers());
+    }
+
     /** Whether the group orders by key, whichever node owns the key queues. */
     public boolean ordersByKey() {
         return policy.ordersByKey();
@@ -239,7 +272,9 @@ public final class Group implements LogSubject {
     boolean isPaused() {
         GroupPolicy now = policy;
         return pauses.get() > 0
-                || (now.settings().get(GroupOption.PAUSED) && now.keyOwner() == null);
+                || (now.settings().get(GroupOption.PAUSED)
+                        && now.keyOwner() == null
+                        && sink == null);
     }
 
     /** Whether messages can leave the backlog, so that slowing its publishers may help. */

@@ -1,12 +1,17 @@
 package io.rotamq.core.source;
 
+import io.rotamq.mqtt.Internal;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The share groups of a node that have a source, by {@code $share/name/filter}. Any thread. */
 public final class GroupSources {
     private final Map<String, GroupSource> sources = new ConcurrentHashMap<>();
+    private final Map<String, BacklogSink> sinks = new ConcurrentHashMap<>();
+    private final Set<String> importing = ConcurrentHashMap.newKeySet();
     private final AtomicLong epoch = new AtomicLong();
 
     public void bind(String group, GroupSource source) {
@@ -20,6 +25,33 @@ public final class GroupSources {
         if (source != null) {
             source.unbound();
         }
+    }
+
+    /**
+     * Sets or removes the sink of a group's backlog.
+     *
+     * @param queues whether publishes still join the group's backlog
+     */
+    @Internal
+    public void divert(String group, @Nullable BacklogSink sink, boolean queues) {
+        sinks.compute(group, (_, _) -> sink);
+        if (queues) {
+            importing.add(group);
+        } else {
+            importing.remove(group);
+        }
+        epoch.incrementAndGet();
+    }
+
+    @Internal
+    public @Nullable BacklogSink sink(String group) {
+        return sinks.get(group);
+    }
+
+    /** Whether the group gets published messages from its stream alone. */
+    @Internal
+    public boolean isBypassed(String group) {
+        return feeds(group) && !importing.contains(group);
     }
 
     /** Rises after every change. */

@@ -24,7 +24,11 @@ final class BacklogPlaceholder {
     private final Member member;
 
     private BacklogPlaceholder(
-            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
+            StreamHost host,
+            SubscriptionFilter group,
+            EventLoop loop,
+            boolean stored,
+            BooleanSupplier draining) {
         this.host = host;
         this.loop = loop;
         this.draining = draining;
@@ -32,18 +36,24 @@ final class BacklogPlaceholder {
                 host.routes()
                         .admit(
                                 group,
-                                new Recipient.Placeholder(null, "", false),
+                                new Recipient.Placeholder(null, "", stored),
                                 Grant.of(1, false, false, 0, 0),
                                 KeyFilter.of(List.of()),
                                 added -> added.group().members().admit(added, Roster.ELSEWHERE));
     }
 
     /**
-     * Joins the group until it has drained, or is no longer durable. Any thread, once it is bound.
+     * Joins the group until it has drained, or is no longer durable. Any thread.
+     *
+     * @param stored whether the backlog is stored even if no member has a persistent session
      */
     static void join(
-            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
-        loop.execute(new BacklogPlaceholder(host, group, loop, draining)::check);
+            StreamHost host,
+            SubscriptionFilter group,
+            EventLoop loop,
+            boolean stored,
+            BooleanSupplier draining) {
+        loop.execute(new BacklogPlaceholder(host, group, loop, stored, draining)::check);
     }
 
     private void check() {
@@ -64,7 +74,8 @@ final class BacklogPlaceholder {
     }
 
     private boolean isNeeded() {
-        return host.routes().sources().feeds(member.group().toString())
+        return (member.group().sink() != null
+                        || host.routes().sources().feeds(member.group().toString()))
                 && (draining.getAsBoolean() || member.group().pending() > 0);
     }
 }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     private static final String PREFIX = "streams/";
     private static final int VERSION = 1;
+    private static final String BACKLOG = "plain-backlog";
 
     /** The options that have their own places in the format. */
     private static final List<String> FIXED =
@@ -99,6 +100,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
      * their default. A reader skips those that it does not know.
      */
     private static void putExtensions(Batch out, SubscriptionDefinition subscription) {
+        if (subscription.backlog() != SubscriptionDefinition.Backlog.NONE) {
+            text(text(out.u64(subscription.id()), BACKLOG), subscription.backlog().name());
+        }
         for (GroupOption<?> option : EXTENSIONS) {
             if (!subscription.options().isDefault(option)) {
                 Object value = subscription.get(option);
@@ -125,6 +129,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
 
     private static SubscriptionDefinition extended(
             SubscriptionDefinition subscription, String name, String value) {
+        if (name.equals(BACKLOG)) {
+            return subscription.withBacklog(SubscriptionDefinition.Backlog.valueOf(value));
+        }
         return EXTENSIONS.stream()
                 .filter(option -> option.key().equals(name))
                 .findFirst()

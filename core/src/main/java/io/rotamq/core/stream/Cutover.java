@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * This node's part in moving plain groups onto a stream, so that each message reaches them once:
  * either live or from the stream.
  *
- * <p>From its beginning, publishes bypass the groups. A subscription that starts at {@code latest}
- * needs a <em>cut</em> in each partition, before which all records were delivered live and after
- * which none was. So new records are held back until the earlier ones are committed, on every node;
- * the ends are then the exact cut. If that cannot be awaited, the cut is where the ends were at the
- * beginning, which may repeat messages and loses none.
+ * <p>From its beginning, publishes bypass the groups, but for one that {@linkplain BacklogImport
+ * imports} its backlog. A subscription that starts at {@code latest} needs a <em>cut</em> in each
+ * partition, before which all records were delivered live and after which none was. So new records
+ * are held back until the earlier ones are committed, on every node; the ends are then the exact
+ * cut. If that cannot be awaited, the cut is where the ends were at the beginning, which may repeat
+ * messages and loses none.
  *
  * <p>Begun on any thread; then owned by the stream's shard.
  */
@@ -44,9 +45,9 @@ public final class Cutover {
     private final List<Runnable> atExactCut = new ArrayList<>();
     private final Step flushed = new Step();
     private final Step cut = new Step();
+    private final Step released = new Step();
     private @Nullable Runnable abort;
     private long heldBytes;
-    private boolean released;
 
     /** Something that happens once, and what waits for it. */
     private static final class Step {
@@ -81,6 +82,7 @@ public final class Cutover {
         this.holds = holds;
         Set<String> groups =
                 subscriptions.stream()
+                        .filter(each -> each.backlog() != SubscriptionDefinition.Backlog.IMPORTING)
                         .map(each -> each.group().toString())
                         .collect(Collectors.toSet());
         this.earlier = stream.beginCutover(groups, next -> holds ? new Gate(next) : next);
@@ -153,13 +155,13 @@ public final class Cutover {
             flushed.complete();
         } else if (loop.now() >= deadline) {
             giveUp();
-        } else if (!released) {
+        } else if (!released.done) {
             loop.schedule(loop.now() + 1, () -> awaitFlush(deadline));
         }
     }
 
     private void giveUp() {
-        if (abort != null && !released) {
+        if (abort != null && !released.done) {
             abort.run();
         }
     }
@@ -172,6 +174,10 @@ public final class Cutover {
     /** Runs the action when this node has taken the cut in the partitions that it leads. */
     public void afterCut(Runnable action) {
         cut.after(action);
+    }
+
+    void afterRelease(Runnable action) {
+        released.after(action);
     }
 
     /** Before {@link #start}: what records the partitions' ends, if they are the exact cut. */
@@ -208,11 +214,11 @@ public final class Cutover {
 
     /** Appends the held records. Every leader must have cut, or be told to before they arrive. */
     public void release() {
-        if (!released) {
-            released = true;
+        if (!released.done) {
             held.forEach(Runnable::run);
             held.clear();
             stream.endCutover();
+            released.complete();
         }
     }
 
@@ -226,7 +232,7 @@ public final class Cutover {
 
         @Override
         public void append(byte[] record, @Nullable AppendListener then) {
-            if (released) {
+            if (released.done) {
                 next.append(record, then);
                 return;
             }
@@ -239,7 +245,7 @@ public final class Cutover {
 
         @Override
         public boolean isIdle() {
-            return released && next.isIdle();
+            return released.done && next.isIdle();
         }
 
         @Override

@@ -10,12 +10,14 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,10 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     private List<StreamConsumer> consumers = List.of();
 
     /** Members may still have deliveries that the group made itself. */
-    private boolean draining = true;
+    private boolean draining;
+
+    /** Whether the members get the plain backlog; if not, a {@link BacklogImport} takes it. */
+    private final boolean finishesBacklog;
 
     private boolean asking;
     private long drainDeadline = Long.MAX_VALUE;
@@ -58,17 +63,19 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     private long queuedUntil;
 
     /** Not yet bound to its group. */
-    public GroupBinding(StreamHost host, SubscriptionFilter filter, EventLoop loop) {
+    public GroupBinding(StreamHost host, SubscriptionDefinition subscription, EventLoop loop) {
         this.host = host;
-        this.filter = filter;
+        this.filter = subscription.group();
+        this.finishesBacklog = subscription.backlog() == SubscriptionDefinition.Backlog.NONE;
+        this.draining = finishesBacklog;
         this.loop = loop;
     }
 
     /** From now on live publishes bypass the group; any thread. */
-    static GroupBinding bind(StreamHost host, SubscriptionFilter filter, EventLoop loop) {
-        GroupBinding binding = new GroupBinding(host, filter, loop);
-        host.routes().sources().bind(filter.toString(), binding);
-        binding.draining = find(host, filter) != null;
+    static GroupBinding bind(StreamHost host, SubscriptionDefinition subscription, EventLoop loop) {
+        GroupBinding binding = new GroupBinding(host, subscription, loop);
+        host.routes().sources().bind(binding.filter.toString(), binding);
+        binding.draining &= host.routes().group(binding.filter) != null;
         if (binding.draining) {
             binding.keepBacklog();
         }
@@ -77,20 +84,42 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
 
     /** Once it is bound to a live group: the backlog outlasts the group's members. Any thread. */
     public void keepBacklog() {
-        BacklogPlaceholder.join(host, filter, loop, () -> draining);
+        if (finishesBacklog) {
+            BacklogPlaceholder.join(host, filter, loop, false, () -> draining);
+        }
     }
 
-    static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {
-        Group found = find(host, filter);
+    static List<Member> localMembers(StreamHost host, SubscriptionFilter filter) {
+        Group found = host.routes().group(filter);
         Roster roster = found == null ? Roster.EMPTY : found.roster();
         return IntStream.range(0, roster.size())
                 .mapToObj(i -> Member.of(roster.member(i)))
-                .filter(member -> member.recipient().isLocal() && member.recipient().isOnline())
+                .filter(member -> member.recipient().isLocal())
                 .toList();
     }
 
-    private static @Nullable Group find(StreamHost host, SubscriptionFilter filter) {
-        return host.routes().group(String.valueOf(filter.shareName()), filter.filter());
+    static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {
+        return localMembers(host, filter).stream()
+                .filter(member -> member.recipient().isOnline())
+                .toList();
+    }
+
+    /** Answers, on that loop, whether any of the members has a delivery of the plain group. */
+    static void askBusy(
+            StreamHost host, List<Member> members, EventLoop on, Consumer<Boolean> then) {
+        Callback.<Member, Boolean>all(
+                members,
+                (member, answer) -> {
+                    Session session = (Session) member.recipient();
+                    host.loop(session.shard())
+                            .execute(
+                                    () ->
+                                            answer.done(
+                                                    session.sourceDeliveries()
+                                                            .hasGroupDeliveries(member)));
+                },
+                Callback.of(
+                        answers -> on.execute(() -> then.accept(answers.contains(true))), _ -> {}));
     }
 
     @Override
@@ -130,7 +159,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     @Override
     public List<StreamConsumer> consumers() {
         if (changed.get() && changed.getAndSet(false)) {
-            group = find(host, filter);
+            group = host.routes().group(filter);
             Map<Member, MemberConsumer> next = new LinkedHashMap<>();
             for (Member member : connectedMembers(host, filter)) {
                 MemberConsumer known = connected.get(member);
@@ -200,6 +229,9 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
 
     /** Whether the group may have messages from this node that no member has taken. */
     public boolean hasQueued() {
+        if (!finishesBacklog) {
+            return false;
+        }
         boolean pending = group != null && group.pending() > 0;
         if (forwards && (pending || queuedUntil < 0)) {
             queuedUntil = loop.now() + FORWARD_MILLIS;
@@ -222,19 +254,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
             acknowledged = completed;
             drainDeadline = loop.now() + MAX_DRAIN_MILLIS;
         }
-        Callback.<Member, Boolean>all(
-                List.copyOf(connected.keySet()),
-                (member, answer) -> {
-                    Session session = (Session) member.recipient();
-                    host.loop(session.shard())
-                            .execute(
-                                    () ->
-                                            answer.done(
-                                                    session.sourceDeliveries()
-                                                            .hasGroupDeliveries(member)));
-                },
-                Callback.of(
-                        answers -> loop.execute(() -> answered(answers.contains(true))), _ -> {}));
+        askBusy(host, List.copyOf(connected.keySet()), loop, this::answered);
     }
 
     private void answered(boolean busy) {

@@ -62,6 +62,7 @@ final class StandaloneStreams implements StreamBackend {
             }
             live.add(definition);
             running.put(definition.id(), stream);
+            streams.imports().prepare(definition, stream.capture(), BacklogImport.Nodes.NONE);
             definition
                     .subscriptions()
                     .forEach(each -> steps.add(done -> subscribe(stream, each, false, null, done)));
@@ -128,6 +129,7 @@ final class StandaloneStreams implements StreamBackend {
         Map<Long, Cutover> begun = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = stream(next);
+            streams.imports().prepare(next, stream.capture(), BacklogImport.Nodes.NONE);
             Cutover cutover =
                     Cutover.begin(
                             stream.capture(), host, stream.loop(), before.missing(next), true);
@@ -174,12 +176,14 @@ final class StandaloneStreams implements StreamBackend {
                         added,
                         isNew,
                         cutover,
-                        () -> GroupBinding.bind(host, added.group(), stream.loop()),
+                        () -> GroupBinding.bind(host, added, stream.loop()),
                         then);
+        streams.imports().start(added, cutover);
     }
 
     private void unsubscribe(
             Running stream, SubscriptionDefinition removed, Callback<List<Long>> then) {
+        streams.imports().remove(removed);
         host.routes().sources().unbind(removed.group().toString());
         stream.owned().unsubscribe(removed, then);
     }

@@ -2,6 +2,8 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.strategy.RoutingKeys;
@@ -9,6 +11,7 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Publish;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -119,21 +122,58 @@ public final class Stream {
 
     /** Brings {@link #refuses} up to date. */
     public void checkWriters() {
-        degraded = partitions.stream().anyMatch(PartitionWriter::isRefusing);
+        degraded = current().partitions.stream().anyMatch(PartitionWriter::isRefusing);
     }
 
     /**
      * Stores a published message.
      *
+     * @param live its routes. A group among them that imports its backlog skips the record.
      * @param from the calling shard, on which the listener is called later
      */
-    public void append(Message message, int from, @Nullable AppendListener listener) {
+    public void append(
+            Message message, Routes.Match live, int from, @Nullable AppendListener listener) {
+        long target = 0;
+        for (Group group : live.groups()) {
+            BacklogSink sink = group.sink();
+            target = sink == null ? target : -sink.subscription();
+        }
+        append(message, message.publish(), target, from, listener);
+    }
+
+    /** Stores a queued message for one subscription, with what is left of its expiry. */
+    void appendFor(
+            long subscription, Message message, long now, int from, AppendListener listener) {
+        Publish original = message.publish();
+        Publish publish =
+                new Publish(
+                        original.topic(),
+                        original.payload(),
+                        original.qos(),
+                        original.retain(),
+                        false,
+                        0,
+                        message.remainingExpiry(now),
+                        original.properties());
+        append(message, publish, subscription, from, listener);
+    }
+
+    private void append(
+            Message message,
+            Publish publish,
+            long target,
+            int from,
+            @Nullable AppendListener listener) {
         String key = keys.keyOf(message);
         append(
                 key,
-                StreamRecord.encode(message.publish(), message.publisher().clientId(), key, 0),
+                StreamRecord.encode(publish, message.publisher().clientId(), key, target),
                 from,
                 listener);
+    }
+
+    EventLoop loop() {
+        return loop;
     }
 
     void append(String key, byte[] record, int from, @Nullable AppendListener listener) {

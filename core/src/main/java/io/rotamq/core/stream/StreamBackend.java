@@ -64,4 +64,9 @@ public interface StreamBackend {
     OwnedPartitions owned(StreamDefinition stream);
 
     void stop();
+
+    /** Whether every node of the cluster has that feature level. */
+    default boolean allNodesHave(int featureLevel) {
+        return true;
+    }
 }

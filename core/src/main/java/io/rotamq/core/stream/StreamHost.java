@@ -20,6 +20,8 @@ public interface StreamHost {
     /** Schedules the clean-up of a group whose last member has left. */
     void groupEnded(Group group);
 
+    void requestDispatch(Group group);
+
     /** Runs an action on a shard after every shard has processed its current mailbox. */
     default void afterEachShard(EventLoop on, Runnable action) {
         Callback.<Integer, Boolean>all(

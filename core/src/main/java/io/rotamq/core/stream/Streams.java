@@ -15,6 +15,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class Streams {
 
     private final StreamHost host;
     private final long seed;
+    private final BacklogImports imports = new BacklogImports(this);
 
     /** Filled before {@link #index} is set. */
     private final List<StreamShard> shards = new ArrayList<>();
@@ -119,7 +121,12 @@ public final class Streams {
             throw StreamException.conflict(disabled);
         }
         long now = wallMillis();
-        backend().change(current -> change.apply(current).withStartsAt(now, current), then);
+        backend()
+                .change(
+                        current ->
+                                imports.mark(
+                                        change.apply(current).withStartsAt(now, current), current),
+                        then);
     }
 
     /** Moves a subscription in one partition, or in all; the result is its position in each. */
@@ -228,6 +235,11 @@ public final class Streams {
         if (backend != null) {
             backend().stop();
         }
+    }
+
+    @Internal
+    public BacklogImports imports() {
+        return imports;
     }
 
     public StreamHost host() {

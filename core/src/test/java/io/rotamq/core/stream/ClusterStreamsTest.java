@@ -194,7 +194,7 @@ class ClusterStreamsTest {
         world.pass(200);
         StreamClient worker = world.at("n3").consumer("b", 10);
         world.pass(1_000);
-        assertThat(worker.seen).hasSize(3);
+        assertThat(worker.seen).as("one at a time, by the subscription's type").hasSize(1);
         worker.work();
         world.pass(500);
         assertThat(worker.payloads()).containsExactly("k:0", "k:1", "k:2", "k:3");

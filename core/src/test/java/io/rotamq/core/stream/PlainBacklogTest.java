@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,10 +82,11 @@ class PlainBacklogTest {
     }
 
     @Test
-    void theStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
+    void aSubscriptionThatReplaysAStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
         StreamWorld world = new StreamWorld();
         StreamClient worker = world.consumer("slow", 10);
         world.publish(4, "k");
+        world.declare(StreamWorld.stream(1, Retention.FOREVER));
         world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
         world.publish(1, "k");
 

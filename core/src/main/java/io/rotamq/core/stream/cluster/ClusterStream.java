@@ -2,6 +2,7 @@ package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.Cutover;
+import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
@@ -10,6 +11,7 @@ import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
@@ -46,6 +48,7 @@ final class ClusterStream {
     static final long TICK_MILLIS = 50;
 
     private static final long REPORT_MILLIS = 1_000;
+    private static final long IMPORT_POLL_MILLIS = 1_000;
 
     final Stream capture;
     final EventLoop loop;
@@ -92,7 +95,13 @@ final class ClusterStream {
         requests = new Requests(peers, waits);
         operations = new RemoteOperations(peers, requests, waits, node.registered());
         cutovers = new Cutovers(peers, requests);
-        handler = new RequestHandler(owned, this::definition, node.streams(), cutovers);
+        handler =
+                new RequestHandler(
+                        owned,
+                        this::definition,
+                        node.streams(),
+                        cutovers,
+                        home.streams().imports());
         for (int i = 0; i < definition.partitions(); i++) {
             forwarders.add(new AppendForwarder(definition.name(), i, peers, node.producer(), loop));
         }
@@ -141,6 +150,19 @@ final class ClusterStream {
                             defined, true, Cutover.of(cutover, defined), each::start, ignored());
                 });
         owned.update(next, then);
+    }
+
+    void askImports(long subscription, Callback<List<ImportProgress>> then) {
+        Encoder question = new Encoder().number(RequestHandler.IMPORT).number(subscription);
+        Callback.<Peer, ImportProgress>all(
+                peers.all().stream().filter(peer -> !peer.node().equals(node.name())).toList(),
+                (peer, done) ->
+                        requests.ask(
+                                peer,
+                                question,
+                                IMPORT_POLL_MILLIS,
+                                done.after(in -> done.done(ImportProgress.read(in)))),
+                then);
     }
 
     /** For steps that fail only with a term, whose successor repeats them. */

@@ -29,9 +29,11 @@ import java.util.function.Consumer;
 /** The streams of a cluster node. Any thread: each call posts its work to a shard. */
 public final class ClusterStreams implements StreamBackend {
     private final Streams streams;
+    private final Cluster cluster;
     private final StreamCoordinator node;
 
-    private ClusterStreams(Streams streams, StreamCoordinator node) {
+    private ClusterStreams(Streams streams, Cluster cluster, StreamCoordinator node) {
+        this.cluster = cluster;
         this.streams = streams;
         this.node = node;
     }
@@ -53,6 +55,7 @@ public final class ClusterStreams implements StreamBackend {
         ClusterStreams opened =
                 new ClusterStreams(
                         streams,
+                        cluster,
                         new StreamCoordinator(
                                 streams, cluster, store, slots, blocking, bufferBytes));
         streams.open(opened, bufferBytes);
@@ -219,6 +222,11 @@ public final class ClusterStreams implements StreamBackend {
     @Override
     public List<String> remoteConsumers(SubscriptionDefinition subscription) {
         return node.running.remoteConsumers(subscription);
+    }
+
+    @Override
+    public boolean allNodesHave(int featureLevel) {
+        return cluster.nodesBelow(featureLevel).isEmpty();
     }
 
     /** Its partitions serve the other nodes until it {@linkplain #leave leaves}. */

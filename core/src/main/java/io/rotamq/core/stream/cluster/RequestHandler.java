@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.stream.BacklogImports;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.log.Partition;
@@ -27,17 +28,21 @@ final class RequestHandler {
     static final int REDRIVE = 4;
     static final int DEAD_LETTERS = 5;
     static final int CUTOVER = 6;
+    static final int IMPORT = 7;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
     private final Map<Long, ClusterStream> streams;
     private final Cutovers cutovers;
+    private final BacklogImports imports;
 
     RequestHandler(
             OwnedPartitions owned,
             Supplier<StreamDefinition> definition,
             Map<Long, ClusterStream> streams,
-            Cutovers cutovers) {
+            Cutovers cutovers,
+            BacklogImports imports) {
+        this.imports = imports;
         this.cutovers = cutovers;
         this.owned = owned;
         this.definition = definition;
@@ -62,6 +67,10 @@ final class RequestHandler {
                                 DeadLetterRequest.read(in),
                                 reply.after(result -> reply.done(result.writeTo(new Encoder()))));
                 case CUTOVER -> cutovers.answer(in, reply);
+                case IMPORT ->
+                        imports.measure(
+                                in.number(),
+                                reply.after(own -> reply.done(own.writeTo(new Encoder()))));
                 default ->
                         throw StreamException.unavailable("a node is too old for this operation");
             }

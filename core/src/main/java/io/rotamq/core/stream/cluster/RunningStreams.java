@@ -94,6 +94,9 @@ final class RunningStreams {
         for (CatalogRecord record : changed) {
             StreamDefinition next = record.stream();
             ClusterStream stream = get(next);
+            if (!record.deleted()) {
+                streams.imports().prepare(next, stream.capture, stream::askImports);
+            }
             Cutover cutover =
                     record.deleted()
                             ? null
@@ -132,7 +135,7 @@ final class RunningStreams {
         Map<String, GroupBinding> bindings = new LinkedHashMap<>();
         List<GroupBinding> live = new ArrayList<>();
         for (SubscriptionDefinition each : before.missing(record.stream())) {
-            GroupBinding binding = new GroupBinding(streams.host(), each.group(), stream.loop);
+            GroupBinding binding = new GroupBinding(streams.host(), each, stream.loop);
             bindings.put(each.group().toString(), binding);
             if (Cutover.of(cutover, each) != null) {
                 live.add(binding);
@@ -146,6 +149,7 @@ final class RunningStreams {
         bindings.forEach(streams.host().routes().sources()::bind);
         bindings.values().forEach(GroupBinding::membersChanged);
         live.forEach(GroupBinding::keepBacklog);
+        before.missing(record.stream()).forEach(each -> streams.imports().start(each, cutover));
         if (cutover != null) {
             stream.post(() -> stream.cutovers.start(cutover));
         }
@@ -153,6 +157,7 @@ final class RunningStreams {
 
     private void unbind(SubscriptionDefinition removed) {
         subscriptions.remove(removed.id());
+        streams.imports().remove(removed);
         streams.host().routes().sources().unbind(removed.group().toString());
     }
 }

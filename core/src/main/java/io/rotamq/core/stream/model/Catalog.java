@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -112,6 +113,24 @@ public final class Catalog {
             next.streams.put(stream.name(), stream.with(stream.id(), fixed));
         }
         return next;
+    }
+
+    /** Records that a subscription has imported its backlog, unless it has been deleted. */
+    @Internal
+    public Catalog withImported(SubscriptionFilter group, long id) {
+        return serving(group)
+                .flatMap(
+                        stream ->
+                                stream.subscription(id)
+                                        .map(
+                                                each ->
+                                                        stream.with(
+                                                                each.withBacklog(
+                                                                        SubscriptionDefinition
+                                                                                .Backlog
+                                                                                .IMPORTED))))
+                .map(this::with)
+                .orElse(this);
     }
 
     public Catalog without(String name) throws StreamException {

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -121,5 +122,13 @@ public record StreamDefinition(
     public StreamDefinition without(SubscriptionFilter group) {
         return with(
                 id, subscriptions.stream().filter(each -> !each.group().equals(group)).toList());
+    }
+
+    /** The subscription that is importing a backlog; there is at most one. */
+    @Internal
+    public Optional<SubscriptionDefinition> importing() {
+        return subscriptions.stream()
+                .filter(each -> each.backlog() == SubscriptionDefinition.Backlog.IMPORTING)
+                .findFirst();
     }
 }

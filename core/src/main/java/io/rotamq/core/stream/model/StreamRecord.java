@@ -43,7 +43,8 @@ public final class StreamRecord {
     /**
      * Encodes a message, which must be {@linkplain #stamp stamped} before it is stored.
      *
-     * @param target the only subscription that gets it; 0 for all
+     * @param target the only subscription that gets it; if negated, the only one that does not; 0
+     *     for all
      */
     public static byte[] encode(Publish publish, String publisher, String key, long target) {
         byte[] keyBytes = key.getBytes(UTF_8);
@@ -123,10 +124,16 @@ public final class StreamRecord {
         return Math.clamp(interval - (wallMillis - time()) / 1_000, 0, interval);
     }
 
-    /** False for a dead letter that was sent back to another subscription. */
+    /**
+     * False for another subscription's redriven or imported message, and for the original of an
+     * imported one.
+     */
     public boolean isFor(long subscription) {
-        return (bytes[1] & TARGETED) == 0
-                || ByteBuffer.wrap(bytes).getLong(topicAt(bytes[1]) - Long.BYTES) == subscription;
+        if ((bytes[1] & TARGETED) == 0) {
+            return true;
+        }
+        long target = ByteBuffer.wrap(bytes).getLong(topicAt(bytes[1]) - Long.BYTES);
+        return target > 0 ? target == subscription : target != -subscription;
     }
 
     public TopicName topic() {

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.model;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 
@@ -21,7 +22,28 @@ public record SubscriptionDefinition(
         SubscriptionType type,
         Position start,
         GroupOptions options,
-        boolean paused) {
+        boolean paused,
+        Backlog backlog) {
+    /** What became of the backlog of the plain group that it continues. Stored by name. */
+    @Internal
+    public enum Backlog {
+        /** There was no such group, or its members finish the backlog. */
+        NONE,
+        IMPORTING,
+        IMPORTED
+    }
+
+    public SubscriptionDefinition(
+            long id,
+            String share,
+            TopicFilter filter,
+            SubscriptionType type,
+            Position start,
+            GroupOptions options,
+            boolean paused) {
+        this(id, share, filter, type, start, options, paused, Backlog.NONE);
+    }
+
     /**
      * @deprecated pass {@link GroupOptions}
      */
@@ -62,18 +84,24 @@ public record SubscriptionDefinition(
     }
 
     public SubscriptionDefinition withPaused(boolean value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, value);
+        return new SubscriptionDefinition(id, share, filter, type, start, options, value, backlog);
     }
 
     public SubscriptionDefinition withOptions(GroupOptions value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, value, paused);
+        return new SubscriptionDefinition(id, share, filter, type, start, value, paused, backlog);
+    }
+
+    @Internal
+    public SubscriptionDefinition withBacklog(Backlog value) {
+        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, value);
     }
 
     SubscriptionDefinition withStart(Position value) {
-        return new SubscriptionDefinition(id, share, filter, type, value, options, paused);
+        return new SubscriptionDefinition(id, share, filter, type, value, options, paused, backlog);
     }
 
     SubscriptionDefinition withId(long value) {
-        return new SubscriptionDefinition(value, share, filter, type, start, options, paused);
+        return new SubscriptionDefinition(
+                value, share, filter, type, start, options, paused, backlog);
     }
 }

@@ -1,0 +1,23 @@
+package io.rotamq.core.source;
+
+import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a group's backlog into its stream, in place of the group's members. */
+@Internal
+public interface BacklogSink {
+    /** The identifier of the durable subscription that gets the messages. Any thread. */
+    long subscription();
+
+    /** On the group's owner shard. The sink requests a dispatch when it has room again. */
+    boolean hasRoom();
+
+    /**
+     * On the group's owner shard.
+     *
+     * @param ref the sink drops it once the stream has committed the message
+     */
+    void take(Message message, @Nullable MessageRef ref);
+}
