@@ -6,12 +6,14 @@ import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Numbered;
+import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With default limits, queues that exceed them or the memory are delivered whole after SIGKILL. */
 @Timeout(900)
@@ -67,6 +71,36 @@ class PagedQueuesTest {
         try (BrokerProcess broker = BrokerProcess.start(directory)) {
             Numbered.publish(broker.port(), _ -> "t", 3_000, 5_000, 100);
             expect(broker.port(), "back-end", 0, 1, 5_000);
+        }
+    }
+
+    /** The expiring messages together are larger than the disk budget. */
+    @ParameterizedTest
+    @ValueSource(strings = {"$share/g/jobs", "jobs"})
+    @Tag("full")
+    void expiredMessagesDisplaceNoLastingOne(String filter) throws IOException {
+        try (BrokerProcess broker =
+                        BrokerProcess.start(
+                                directory,
+                                "storage.queues.max-bytes=16MiB",
+                                "limits.memory=16MiB");
+                RawClient publisher = connect(broker.port(), "telemetry")) {
+            subscribeAndLeave(broker.port(), "worker", filter);
+            Numbered.publish(broker.port(), _ -> "jobs", 0, 300, 2_500);
+            PublishPacket expiring =
+                    PublishPacket.of("jobs", "x".repeat(2_500))
+                            .qos(1, 1)
+                            .with(Property.MESSAGE_EXPIRY, 1);
+            for (int burst = 0; burst < 6; burst++) {
+                for (int i = 0; i < 1_000; i++) {
+                    assertThat(publisher.publish(expiring).code()).isZero();
+                }
+                long expired = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+                Awaitility.await().until(() -> System.nanoTime() - expired > 0);
+            }
+            Numbered.publish(broker.port(), _ -> "jobs", 300, 301, 2_500);
+
+            expect(broker.port(), "worker", 0, 1, 301);
         }
     }
 

@@ -35,6 +35,11 @@ public record PageRecord(
             return new Position(in.u64(), in.u64(), in.varint(), in.varint());
         }
 
+        /** The next offset. */
+        public long end() {
+            return offset + size;
+        }
+
         private Batch write(Batch batch) {
             return batch.u16(PREFIX).u64(segment).u64(offset).varint(ordinal).varint(size);
         }

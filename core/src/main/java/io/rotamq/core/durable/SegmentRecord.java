@@ -30,6 +30,9 @@ public record SegmentRecord(
 
     private static final int VERSION = 2;
 
+    /** Written only for a segment that has holes, which earlier releases would take for damage. */
+    private static final int WITH_HOLES = 3;
+
     /** Whose messages they are. The ordinals are stored, so the order must never change. */
     public enum Type {
         GROUP,
@@ -53,6 +56,7 @@ public record SegmentRecord(
      *
      * @param firstArrival no greater than the first message's arrival number
      * @param inherited whether some were queued for an earlier login of the session
+     * @param holes what was deleted between the ends
      */
     public record Extent(
             long firstOffset,
@@ -61,12 +65,18 @@ public record SegmentRecord(
             long endOrdinal,
             long firstArrival,
             long lastArrival,
-            boolean inherited) {
-        public static final Extent EMPTY = new Extent(0, 0, 0, 0, 0, 0, false);
+            boolean inherited,
+            Holes holes) {
+        public static final Extent EMPTY = new Extent(0, 0, 0, 0, 0, 0, false, Holes.NONE);
 
         public long messages() {
-            return endOrdinal - firstOrdinal;
+            return endOrdinal - firstOrdinal - holes.messages();
         }
+    }
+
+    /** The sum of the messages that were deleted in place. */
+    public record Holes(long messages, long bytes) {
+        public static final Holes NONE = new Holes(0, 0);
     }
 
     public SegmentRecord withOwner(Owner next) {
@@ -75,7 +85,13 @@ public record SegmentRecord(
 
     @SuppressWarnings("EnumOrdinal") // its order is part of the format
     public void put(Batch batch) {
-        batch.put(Kind.BACKLOG).u8(0).u64(id).value().u8(VERSION).u8(owner.type().ordinal());
+        boolean holes = !extent.holes().equals(Holes.NONE);
+        batch.put(Kind.BACKLOG)
+                .u8(0)
+                .u64(id)
+                .value()
+                .u8(holes ? WITH_HOLES : VERSION)
+                .u8(owner.type().ordinal());
         RecordFields.text(batch, owner.name());
         batch.varint(owner.session())
                 .varint(rank)
@@ -87,6 +103,9 @@ public record SegmentRecord(
         batch.varint(extent.firstOrdinal()).varint(extent.endOrdinal());
         batch.varint(extent.firstArrival()).varint(extent.lastArrival());
         RecordFields.flag(batch, extent.inherited());
+        if (holes) {
+            batch.varint(extent.holes().messages()).varint(extent.holes().bytes());
+        }
         batch.end();
     }
 
@@ -106,7 +125,7 @@ public record SegmentRecord(
     public static SegmentRecord read(byte[] key, byte[] value) {
         RecordReader name = RecordReader.key(Kind.BACKLOG, key);
         name.u8();
-        RecordReader in = RecordReader.value(Kind.BACKLOG, value, VERSION);
+        RecordReader in = RecordReader.value(Kind.BACKLOG, value, WITH_HOLES);
         int type = in.u8();
         if (type >= Type.values().length) {
             throw in.damaged();
@@ -127,7 +146,10 @@ public record SegmentRecord(
                                 in.varint(),
                                 in.varint(),
                                 in.varint(),
-                                in.flag()));
+                                in.flag(),
+                                in.version() < WITH_HOLES
+                                        ? Holes.NONE
+                                        : new Holes(in.varint(), in.varint())));
         in.end();
         return record;
     }

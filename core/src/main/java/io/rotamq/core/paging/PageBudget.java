@@ -14,6 +14,9 @@ public final class PageBudget {
     /** The {@linkplain io.rotamq.core.registry.NodeRecord#featureLevel feature level} of paging. */
     static final int PAGING_LEVEL = 1;
 
+    /** That of segments with holes. */
+    static final int HOLES_LEVEL = 2;
+
     /** A queue may hold one part in this many of the memory budget before it pages. */
     private static final int MEMORY_SHARE = 16;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.paging;
 
-import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.port.EventType;
@@ -15,7 +14,7 @@ import java.util.List;
  * counted and skipped, so that the rest is delivered. Runs on the queue's shard, except for the
  * store's callbacks.
  */
-final class PageRead implements Store.Reading {
+final class PageRead implements Pager.Read {
     private static final EventType UNREADABLE = EventType.warning("page_unreadable");
 
     private final PagedQueue<?> queue;
@@ -29,26 +28,26 @@ final class PageRead implements Store.Reading {
         this.pager = queue.pager;
     }
 
-    /** False if the page is no longer wanted. */
-    boolean start(Store store) {
+    @Override
+    public boolean start() {
         long wanted =
                 segment.removed || segment.isEmpty() || queue.host.isFrozen()
                         ? 0
                         : queue.host.wanted(segment);
         if (wanted <= 0) {
-            segment.reading = false;
+            segment.requestedAgain = false;
+            queue.released(segment);
             return false;
         }
         long span = segment.failure == null ? wanted : Math.min(wanted, segment.failure.span());
-        end = Math.min(segment.endOffset, segment.firstOffset + span);
-        byte[] from = PageRecord.key(segment.id, segment.firstOffset);
-        byte[] to = PageRecord.key(segment.id, end);
-        int most = pager.budget().residentMessages();
-        // Only committed pages can be read. The wait also paces loading by the disk.
-        pager.journal()
-                .afterCommit(
-                        Journal.Action.eitherWay(
-                                () -> store.read(Store.Kind.LOG, from, to, most, this)));
+        boolean seeks = segment.inHole && segment.failure == null;
+        end = seeks ? segment.endOffset : Math.min(segment.endOffset, segment.firstOffset + span);
+        pager.readCommitted(
+                segment,
+                segment.firstOffset,
+                end,
+                seeks ? 1 : pager.budget().residentMessages(),
+                this);
         return true;
     }
 
@@ -70,10 +69,7 @@ final class PageRead implements Store.Reading {
                         outcome.run();
                         queue.schedule();
                     }
-                    segment.reading = false;
-                    if (segment.requestedAgain) {
-                        queue.request(segment);
-                    }
+                    queue.released(segment);
                     pager.readFinished();
                 });
     }
@@ -84,6 +80,12 @@ final class PageRead implements Store.Reading {
             return;
         }
         segment.failure = null;
+        segment.inHole = entries.isEmpty() && segment.holeBytes > 0 && end < segment.endOffset;
+        if (segment.inHole) {
+            queue.skip(segment, end, segment.firstOrdinal);
+            segment.requestedAgain = true;
+            return;
+        }
         if (entries.isEmpty()) {
             skipUnread("its messages are missing");
             return;
@@ -102,7 +104,8 @@ final class PageRead implements Store.Reading {
     /** False at a fault that follows readable messages: the next read begins with it. */
     private boolean add(List<PageRecord> page, Store.Entry entry) {
         PageRecord.Position at = PageRecord.Position.read(entry.key());
-        if (at.ordinal() != segment.firstOrdinal + page.size()) {
+        long gap = at.ordinal() - segment.firstOrdinal - page.size();
+        if (gap > segment.holeMessages) {
             if (!page.isEmpty()) {
                 return false;
             }
@@ -114,7 +117,7 @@ final class PageRead implements Store.Reading {
         } catch (StoreException e) {
             if (page.isEmpty()) {
                 report("a message is damaged");
-                queue.skip(segment, at.offset() + at.size(), at.ordinal() + 1);
+                queue.skip(segment, at.end(), at.ordinal() + 1);
             }
             return page.isEmpty();
         }

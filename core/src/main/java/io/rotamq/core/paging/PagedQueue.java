@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class PagedQueue<T> {
+    public final ExpirySweep sweep;
+
     final Pager pager;
     final Host<T> host;
 
@@ -98,6 +100,27 @@ public final class PagedQueue<T> {
         /** Counts messages that were removed from the segments unread. */
         void dropped(DropReason reason, long messages);
 
+        /** Whether it exceeds a limit, and so would drop messages. */
+        default boolean isOverfull() {
+            return false;
+        }
+
+        /** Whether expired messages should go soon, before they cost any publisher anything. */
+        default boolean isNearlyFull() {
+            return isOverfull();
+        }
+
+        /** Whether its policy drops the newest messages, which must then still be in the tail. */
+        default boolean dropsNewest() {
+            return false;
+        }
+
+        /** Counts a message that the {@link ExpirySweep} deletes. */
+        default void expired(Message message) {}
+
+        /** A sweep has ended, so the drops that it delayed are due. */
+        default void swept() {}
+
         /** Called once a second; false if {@link #refill} would have nothing to do. */
         boolean tick();
     }
@@ -129,6 +152,7 @@ public final class PagedQueue<T> {
     private PagedQueue(Pager pager, Host<T> host, SegmentRecord last) {
         this.pager = pager;
         this.host = host;
+        this.sweep = new ExpirySweep(this, pager);
         this.owner = last.owner();
         this.boundary = last.boundary();
     }
@@ -136,6 +160,9 @@ public final class PagedQueue<T> {
     private QueueSegment count(SegmentRecord record) {
         QueueSegment segment = new QueueSegment(record);
         resize(segment.messages(), segment.bytes());
+        if (!segment.isEmpty()) {
+            sweep.recovered();
+        }
         return segment;
     }
 
@@ -271,6 +298,7 @@ public final class PagedQueue<T> {
         segment.endOrdinal++;
         segment.changed = true;
         resize(1, position.size());
+        sweep.index(segment, position, message);
         pager.meter().count(Counter.PAGED_OUT);
     }
 
@@ -279,33 +307,50 @@ public final class PagedQueue<T> {
         if (first.isEmpty()) {
             return;
         }
-        assert first.getFirst().position().ordinal() == segment.firstOrdinal
+        assert first.getFirst().position().ordinal() >= segment.firstOrdinal
                 : "the page is out of date";
         first.forEach(record -> record.position().delete(pager.journal().record()));
         PageRecord.Position end = first.getLast().position();
         segment.firstArrival = first.getLast().content().arrival();
-        advance(segment, end.offset() + end.size(), end.ordinal() + 1);
+        long size = first.stream().mapToLong(record -> record.position().size()).sum();
+        change(segment, () -> segment.advance(end.end(), end.ordinal() + 1, first.size(), size));
         pager.meter().add(Counter.PAGED_IN, first.size());
+    }
+
+    /** Deletes messages anywhere in a segment. */
+    void removeInPlace(QueueSegment segment, List<PageRecord.Position> removed) {
+        if (removed.isEmpty()) {
+            return;
+        }
+        removed.forEach(position -> position.delete(pager.journal().record()));
+        change(
+                segment,
+                () -> {
+                    segment.holeMessages += removed.size();
+                    segment.holeBytes +=
+                            removed.stream().mapToLong(PageRecord.Position::size).sum();
+                    segment.advance(segment.firstOffset, segment.firstOrdinal, 0, 0);
+                });
     }
 
     /** Gives up what precedes that position; {@code ordinal} stays if it is unknown. */
     void skip(QueueSegment segment, long offset, long ordinal) {
-        long lost = ordinal - segment.firstOrdinal;
+        long before = segment.messages();
         pager.journal()
                 .record()
                 .deleteRange(
                         Store.Kind.LOG,
                         PageRecord.key(segment.id, 0),
                         PageRecord.key(segment.id, offset));
-        advance(segment, offset, ordinal);
-        host.dropped(DropReason.UNREADABLE, lost);
+        change(segment, () -> segment.advance(offset, ordinal, 0, 0));
+        host.dropped(DropReason.UNREADABLE, before - segment.messages());
     }
 
-    private void advance(QueueSegment segment, long offset, long ordinal) {
-        resize(segment.firstOrdinal - ordinal, segment.firstOffset - offset);
-        segment.firstOffset = offset;
-        segment.firstOrdinal = ordinal;
-        segment.inherited &= !segment.isEmpty() || segment.source != 0;
+    private void change(QueueSegment segment, Runnable change) {
+        long count = segment.messages();
+        long size = segment.bytes();
+        change.run();
+        resize(segment.messages() - count, segment.bytes() - size);
         save(segment);
     }
 
@@ -331,6 +376,19 @@ public final class PagedQueue<T> {
         }
     }
 
+    /** A read of the segment has ended. The sweep and the host take turns. */
+    void released(QueueSegment segment) {
+        segment.reading = false;
+        sweep.released(segment);
+        if (segment.requestedAgain) {
+            request(segment);
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
     /** Has the tail spilled and the head refilled soon, outside the current call. */
     public void schedule() {
         if (!scheduled && !closed) {
@@ -350,8 +408,10 @@ public final class PagedQueue<T> {
         if (closed || host.isFrozen()) {
             return true;
         }
+        sweep.update();
         host.refill();
-        if (closed || tail.isEmpty() || !canSpill()) {
+        boolean keepsTail = sweep.isRunning() && host.dropsNewest() && host.isOverfull();
+        if (closed || tail.isEmpty() || keepsTail || !canSpill()) {
             return true;
         }
         while (!tail.isEmpty() && canSpill() && pager.mayWrite(host.stored(tail.getFirst()))) {
@@ -369,6 +429,7 @@ public final class PagedQueue<T> {
         if (closed) {
             return;
         }
+        sweep.tick();
         boolean due = host.tick() || !tail.isEmpty() || messages == 0;
         for (QueueSegment segment : segments) {
             if (segment.failure != null) {

@@ -47,7 +47,7 @@ public final class Pager {
     private final Set<PagedQueue<?>> queues = new LinkedHashSet<>();
     private final Deque<PagedQueue<?>> scheduled = new ArrayDeque<>();
     private final Set<PagedQueue<?>> awaitingCommit = new LinkedHashSet<>();
-    private final Deque<PageRead> reads = new ArrayDeque<>();
+    private final Deque<Read> reads = new ArrayDeque<>();
     private int reading;
     private boolean posted;
     private boolean awaitsJournal;
@@ -66,6 +66,12 @@ public final class Pager {
             Consumer<Runnable> mailbox,
             LongSupplier identities,
             long salt) {}
+
+    /** A read that waits for its turn, and then calls {@link #readFinished}. */
+    interface Read extends Store.Reading {
+        /** False if it is no longer wanted. */
+        boolean start();
+    }
 
     public Pager(
             Context context, Journal journal, Store store, IdGenerator ids, PageBudget budget) {
@@ -200,9 +206,17 @@ public final class Pager {
         }
     }
 
-    void read(PageRead read) {
+    void read(Read read) {
         reads.add(read);
         startReads();
+    }
+
+    /** Only committed pages can be read. The wait also paces reading by the disk. */
+    void readCommitted(QueueSegment segment, long from, long to, int most, Read read) {
+        byte[] first = PageRecord.key(segment.id, from);
+        byte[] end = PageRecord.key(segment.id, to);
+        journal.afterCommit(
+                Journal.Action.eitherWay(() -> store.read(Store.Kind.LOG, first, end, most, read)));
     }
 
     void readFinished() {
@@ -212,7 +226,7 @@ public final class Pager {
 
     private void startReads() {
         while (reading < MAXIMUM_READS && !reads.isEmpty()) {
-            if (reads.remove().start(store)) {
+            if (reads.remove().start()) {
                 reading++;
             }
         }

@@ -24,6 +24,14 @@ public final class QueueSegment {
     long source;
     long expected;
     boolean inherited;
+    long holeMessages;
+    long holeBytes;
+
+    /** Where the messages end that are in no {@link ExpiryIndex}, since they were recovered. */
+    long unindexedEnd;
+
+    /** Whether its latest read found only a hole, so that the next seeks the end of that. */
+    boolean inHole;
 
     /**
      * The ordering key of all its messages, or their {@link SegmentOrder.Owner}, if that is known.
@@ -44,6 +52,9 @@ public final class QueueSegment {
     /** Null unless its latest read failed. */
     @Nullable ReadFailure failure;
 
+    /** Created on first use. */
+    private @Nullable ExpiryIndex expiries;
+
     QueueSegment(SegmentRecord record) {
         SegmentRecord.Extent extent = record.extent();
         this.id = record.id();
@@ -58,6 +69,42 @@ public final class QueueSegment {
         this.firstArrival = extent.firstArrival();
         this.lastArrival = extent.lastArrival();
         this.inherited = extent.inherited();
+        this.holeMessages = extent.holes().messages();
+        this.holeBytes = extent.holes().bytes();
+        this.unindexedEnd = endOffset;
+    }
+
+    ExpiryIndex expiries() {
+        if (expiries == null) {
+            expiries = new ExpiryIndex();
+        }
+        return expiries;
+    }
+
+    long earliestExpiry() {
+        return expiries == null ? Long.MAX_VALUE : expiries.earliest();
+    }
+
+    /**
+     * Moves its start. What that passes, other than the messages given, were holes or is lost.
+     *
+     * @param ordinal stays if it is unknown
+     */
+    void advance(long offset, long ordinal, long messages, long bytes) {
+        holeMessages -= Math.min(holeMessages, ordinal - firstOrdinal - messages);
+        holeBytes -= Math.min(holeBytes, offset - firstOffset - bytes);
+        firstOffset = offset;
+        firstOrdinal = ordinal;
+        if (isEmpty()) {
+            firstOffset = endOffset;
+            firstOrdinal = endOrdinal;
+            holeMessages = 0;
+            holeBytes = 0;
+            inherited &= source != 0;
+        }
+        if (expiries != null) {
+            expiries.trim(firstOffset);
+        }
     }
 
     SegmentRecord record(SegmentRecord.Owner owner, long boundary) {
@@ -76,7 +123,8 @@ public final class QueueSegment {
                         endOrdinal,
                         firstArrival,
                         lastArrival,
-                        inherited));
+                        inherited,
+                        new SegmentRecord.Holes(holeMessages, holeBytes)));
     }
 
     public boolean isEmpty() {
@@ -84,20 +132,20 @@ public final class QueueSegment {
     }
 
     public long messages() {
-        return endOrdinal - firstOrdinal;
+        return endOrdinal - firstOrdinal - holeMessages;
     }
 
     public long bytes() {
-        return endOffset - firstOffset;
+        return endOffset - firstOffset - holeBytes;
     }
 
     public long averageSize() {
         return Math.max(1, bytes() / Math.max(1, messages()));
     }
 
-    /** Where another node would continue it. */
+    /** Where another node would continue it. That counts messages, so holes are left out. */
     public PageTransfer.Cursor cursor() {
-        return new PageTransfer.Cursor(token, firstOrdinal, inherited);
+        return new PageTransfer.Cursor(token, firstOrdinal + holeMessages, inherited);
     }
 
     /** No message in it has a higher arrival number. */

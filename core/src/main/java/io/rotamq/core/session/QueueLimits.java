@@ -91,11 +91,30 @@ final class QueueLimits {
         if (delivery.member() != null && leavesSharedToGroup()) {
             refusesShared = isFullForShared();
         } else {
-            drop(
-                    queue.overflow(queued.delivery(), maximumLength(length), maximumBytes(bytes)),
-                    DropReason.QUEUE_FULL);
+            makeRoom(queued.delivery(), maximumLength(length), maximumBytes(bytes));
         }
         port.memory().queued();
+    }
+
+    /** Expired messages go first; only then does the overflow policy apply. */
+    private void makeRoom(@Nullable QueuedDelivery added, long length, long bytes) {
+        if (!queue.exceeds(length, bytes)) {
+            return;
+        }
+        dropExpired(port.now());
+        if (queue.exceeds(length, bytes) && !awaitsSweep()) {
+            drop(queue.overflow(added, length, bytes), DropReason.QUEUE_FULL);
+        }
+    }
+
+    /** Makes the room that waited for the expired messages on disk to go. */
+    void makeRoom() {
+        makeRoom(null, maximumLength(queue.totalSize()), maximumBytes(queue.totalBytes()));
+    }
+
+    private boolean awaitsSweep() {
+        SessionPages pages = queue.pages();
+        return pages != null && pages.paged.sweep.delaysDrops();
     }
 
     /** Whether groups must keep the messages for this session until its queue is shorter. */
@@ -279,19 +298,18 @@ final class QueueLimits {
         advancedAt = Long.MIN_VALUE;
     }
 
-    /** Whether the oldest message must go, although so much has gone already. */
-    boolean dropsOldest(long messages, long bytes) {
+    /** Whether it exceeds a limit, although so much has gone already. */
+    boolean isOverfull(long messages, long bytes) {
         long length = queue.totalSize() - messages;
         long size = queue.totalBytes() - bytes;
-        return port.settings().sessions().dropOldest()
-                && (length > maximumLength(length) || size > maximumBytes(size));
+        return length > maximumLength(length) || size > maximumBytes(size);
     }
 
-    /** Whether it holds half of either configured limit. */
-    boolean isHalfFull() {
-        CoreSettings.Sessions limits = port.settings().sessions();
-        return queue.totalSize() >= limits.maximumQueued() / 2
-                || queue.totalBytes() >= limits.maximumQueuedBytes() / 2;
+    /** Whether the oldest message must go for that reason. */
+    boolean dropsOldest(long messages, long bytes) {
+        return port.settings().sessions().dropOldest()
+                && isOverfull(messages, bytes)
+                && !awaitsSweep();
     }
 
     long heldBytes() {
@@ -306,6 +324,7 @@ final class QueueLimits {
         if (canPage()) {
             return;
         }
+        dropExpired(port.now());
         while (heldBytes() > share && queue.headSize() > 1 && isEvictable(queue.first())) {
             drop(List.of(queue.first()), DropReason.MEMORY);
         }
@@ -326,9 +345,13 @@ final class QueueLimits {
     /** Drops the messages that are too old or have expired; true if later purges may be needed. */
     boolean purge(long now) {
         drop(queue.tooOld(now), DropReason.QUEUED_TOO_LONG);
-        drop(queue.expired(now), DropReason.EXPIRED);
+        dropExpired(now);
         checkRoomForShared();
         return queue.needsMorePurges();
+    }
+
+    private void dropExpired(long now) {
+        drop(queue.expired(now), DropReason.EXPIRED);
     }
 
     private void drop(List<QueuedDelivery> deliveries, DropReason reason) {

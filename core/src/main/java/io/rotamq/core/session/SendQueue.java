@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.paging.ExpiryWatch;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.share.KeyLock;
@@ -49,6 +50,9 @@ final class SendQueue {
 
     /** The number of queued messages with a Message Expiry Interval. */
     private int expiringCount;
+
+    /** Created with the first of them. */
+    private @Nullable ExpiryWatch expiries;
 
     private boolean purgeScheduled;
 
@@ -124,6 +128,10 @@ final class SendQueue {
         return bytes() + (pages == null ? 0 : pages.paged.bytes());
     }
 
+    boolean exceeds(long messages, long bytes) {
+        return totalSize() > messages || totalBytes() > bytes;
+    }
+
     /** Null unless it pages. */
     @Nullable SessionPages pages() {
         return pages;
@@ -150,16 +158,17 @@ final class SendQueue {
     }
 
     /**
-     * The entries to drop, in queue order, if the latest addition exceeded a limit. Old messages on
-     * disk are dropped when they are read.
+     * The entries to drop, in queue order, to get within the limits. Old messages on disk are
+     * dropped when they are read.
+     *
+     * @param added the latest addition; null if the drop was delayed while the queue pages
      */
-    List<QueuedDelivery> overflow(QueuedDelivery added, long maximumMessages, long maximumBytes) {
+    List<QueuedDelivery> overflow(
+            @Nullable QueuedDelivery added, long maximumMessages, long maximumBytes) {
         long messages = totalSize();
         long left = totalBytes();
-        if (messages <= maximumMessages && left <= maximumBytes) {
-            return List.of();
-        }
-        boolean dropsOldest = limits.dropOldest() && added.member() == null;
+        boolean shared = added != null && added.member() != null;
+        boolean dropsOldest = limits.dropOldest() && !shared;
         Iterator<QueuedDelivery> next =
                 dropsOldest ? queue.iterator() : partOf(added).descendingIterator();
         List<QueuedDelivery> dropped = new ArrayList<>(1);
@@ -167,15 +176,17 @@ final class SendQueue {
                 && next.hasNext()) {
             dropped.add(next.next());
             left -= dropped.getLast().message().size();
-            if (added.member() != null) {
+            if (shared) {
                 break;
             }
         }
         return dropsOldest ? dropped : dropped.reversed();
     }
 
-    private Deque<QueuedDelivery> partOf(QueuedDelivery delivery) {
-        return pages != null && pages.isBehind(delivery) ? pages.paged.tail() : queue;
+    private Deque<QueuedDelivery> partOf(@Nullable QueuedDelivery delivery) {
+        return pages != null && (delivery == null || pages.isBehind(delivery))
+                ? pages.paged.tail()
+                : queue;
     }
 
     /** The entries at the head that exceed the age limit; broker downtime counts. */
@@ -190,9 +201,12 @@ final class SendQueue {
         return delivery.message().age(now) > limits.maximumQueuedAge();
     }
 
-    /** The expired entries, at any position. */
+    /** The expired entries in memory, at any position. */
     List<QueuedDelivery> expired(long now) {
-        return expiringCount == 0 ? List.of() : select(each -> each.message().isExpired(now));
+        ExpiryWatch watch = expiries;
+        return watch != null && expiringCount > 0 && watch.beginsSearch(now, size())
+                ? select(each -> watch.isExpired(each.message(), now))
+                : List.of();
     }
 
     /** Call after a purge; true if later purges may be needed. */
@@ -228,7 +242,11 @@ final class SendQueue {
             writableHead().add(delivery);
         }
         sharedCount += delivery.member() == null ? 0 : 1;
-        expiringCount += delivery.message().expires() ? 1 : 0;
+        if (delivery.message().expires()) {
+            expiringCount++;
+            expiries = expiries == null ? new ExpiryWatch() : expiries;
+            expiries.add(delivery.message());
+        }
         BYTES.lazySet(this, bytes + delivery.message().size());
     }
 

@@ -42,9 +42,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** How long such a node may still complete its segment. Until then the session keeps paging. */
     private static final long GIVE_UP_MILLIS = 24 * 3_600_000;
 
-    /** Messages with the same expiry interval can be queued slightly out of order. */
-    private static final long EXPIRY_TOLERANCE_MILLIS = 1_000;
-
     final PagedQueue<QueuedDelivery> paged;
 
     private final Session session;
@@ -57,12 +54,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** When the first paged message may be due to be dropped. */
     private long dueAt;
-
-    /** The latest deadline on disk. Of stored segments, only the first message is known. */
-    private long latestDeadline;
-
-    /** When a paged message first expires behind one that does not. */
-    private long hiddenExpiryAt = Long.MAX_VALUE;
 
     /** Whether the latest read found nothing but messages to drop. */
     private boolean dropping;
@@ -126,15 +117,9 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     private void append(QueueSegment segment, Message message, DeliveryRecord.Options options) {
-        long deadline = deadline(message);
         if (paged.messages() == 0) {
-            dueAt = deadline;
-            latestDeadline = deadline;
-            hiddenExpiryAt = Long.MAX_VALUE;
-        } else if (message.expires() && deadline + EXPIRY_TOLERANCE_MILLIS < latestDeadline) {
-            hiddenExpiryAt = Math.min(hiddenExpiryAt, deadline);
+            dueAt = deadline(message);
         }
-        latestDeadline = Math.max(latestDeadline, deadline);
         paged.append(segment, message, options);
     }
 
@@ -211,7 +196,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     @Override
     public long wanted(QueueSegment segment) {
         long page = pager.budget().pageBytes();
-        if (isHeadShort() || hidesExpired()) {
+        if (isHeadShort()) {
             // A read returns at least one message.
             return session.port.memory().isNearlyOverdrawn() ? 1 : page;
         }
@@ -247,21 +232,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 && first().averageSize() > memory.guaranteed(false);
     }
 
-    /**
-     * Whether live messages must be loaded to reach the expired ones behind them, which count
-     * towards the limits and would soon displace them. Loading stops well before memory is under
-     * pressure.
-     */
-    private boolean hidesExpired() {
-        MemoryBudget memory = session.port.memory();
-        return pager.clock().millis() >= hiddenExpiryAt
-                && paged.messages() > 0
-                && session.outbox.limits.isHalfFull()
-                && memory.used() < memory.limit() / 5 * 2
-                && state.queue.headBytes() < pager.budget().residentBytes()
-                && state.queue.headSize() < pager.budget().residentMessages();
-    }
-
     /** Whether the oldest message is paged and must go, after so much has gone already. */
     private boolean excess(long messages, long bytes) {
         return state.queue.isEmpty() && session.outbox.limits.dropsOldest(messages, bytes);
@@ -269,7 +239,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public void read(QueueSegment segment, List<PageRecord> page) {
-        boolean loads = isHeadShort() || hidesExpired();
+        boolean loads = isHeadShort();
         long now = pager.clock().millis();
         int taken = 0;
         long bytes = 0;
@@ -286,7 +256,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 load(message, Objects.requireNonNull(record.options()));
             } else {
                 dueAt = deadline(message);
-                latestDeadline = Math.max(latestDeadline, dueAt);
                 break;
             }
             taken++;
@@ -312,7 +281,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     private long deadline(Message message) {
         long now = pager.clock().millis();
         long maximumAge = session.port.settings().sessions().maximumQueuedAge();
-        long expiry = message.expires() ? now + message.remaining(now) : Long.MAX_VALUE;
+        long expiry = message.deadline();
         return maximumAge == 0 ? expiry : Math.min(expiry, now - message.age(now) + maximumAge + 1);
     }
 
@@ -333,6 +302,26 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     @Override
     public void dropped(DropReason reason, long messages) {
         pager.meter().drop(reason, messages, session, null);
+    }
+
+    @Override
+    public boolean isOverfull() {
+        return session.outbox.limits.isOverfull(0, 0);
+    }
+
+    @Override
+    public boolean dropsNewest() {
+        return !session.port.settings().sessions().dropOldest();
+    }
+
+    @Override
+    public void expired(Message message) {
+        session.outbox.sender.drop(DropReason.EXPIRED, null, message);
+    }
+
+    @Override
+    public void swept() {
+        session.outbox.limits.makeRoom();
     }
 
     /** The session has ended. */
@@ -422,10 +411,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         if (paged.segments().size() > 1) {
             checkSenders(now);
         }
-        return paged.segments().size() > 1
-                || now >= Math.min(dueAt, hiddenExpiryAt)
-                || session.isOnline()
-                || excess(0, 0);
+        return paged.segments().size() > 1 || now >= dueAt || session.isOnline() || excess(0, 0);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.index.IndexedHeap;
+import io.rotamq.core.paging.ExpiryWatch;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * the group's owner shard; any thread may read the counts.
  */
 final class Backlog {
+    /** Also covers the tail of its pages. */
+    final ExpiryWatch expiries = new ExpiryWatch();
+
     private final Map<Object, BacklogQueue> queues = new HashMap<>();
 
     /** The non-empty queues, ordered by their oldest message. */
@@ -133,6 +137,7 @@ final class Backlog {
     void add(BacklogQueue queue, BacklogEntry entry) {
         boolean first = queue.isEmpty();
         queue.add(entry);
+        expiries.add(entry.message());
         added(queue);
         if (first) {
             reposition(queue);
@@ -141,6 +146,7 @@ final class Backlog {
 
     void addReturned(BacklogQueue queue, BacklogEntry entry) {
         queue.addReturned(entry);
+        expiries.add(entry.message());
         added(queue);
         reposition(queue);
     }
@@ -161,7 +167,8 @@ final class Backlog {
     /** Removes a queue's expired entries, and those that the offering member has resumed. */
     List<BacklogEntry> purge(BacklogQueue queue, long now) {
         List<BacklogEntry> dead =
-                queue.removeAll(entry -> !entry.isOpen() || entry.message().isExpired(now));
+                queue.removeAll(
+                        entry -> !entry.isOpen() || expiries.isExpired(entry.message(), now));
         removed(queue, dead.size());
         return dead;
     }

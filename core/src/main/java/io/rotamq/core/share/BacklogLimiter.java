@@ -21,9 +21,12 @@ final class BacklogLimiter {
         this.memory = memory;
     }
 
-    /** Drops the oldest messages if an addition has exceeded the backlog's limits. */
+    /** Drops expired messages, then the oldest, if the backlog exceeds its limits. */
     void enforceLimits(Group group) {
-        while (isOverfull(group)) {
+        if (isOverfull(group) || exceedsInMemory(group)) {
+            dropExpired(group);
+        }
+        while (exceedsInMemory(group) || (isOverfull(group) && !awaitsSweep(group))) {
             BacklogQueue oldest = group.backlog.oldest();
             if (oldest == null || isProtected(group, oldest)) {
                 break;
@@ -31,6 +34,32 @@ final class BacklogLimiter {
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
         }
         group.backpressure().startTimer(port.now());
+    }
+
+    private static boolean awaitsSweep(Group group) {
+        BacklogPages pages = group.backlog.pages;
+        return pages != null && pages.paged.sweep.delaysDrops();
+    }
+
+    /** Like {@link #purge}, but cheap if nothing has expired. */
+    void dropExpired(Group group) {
+        if (group.backlog.expiries.beginsSearch(port.now(), group.backlog.size())) {
+            purge(group);
+        }
+    }
+
+    /** Removes the expired entries in memory, and those that the offering member has resumed. */
+    void purge(Group group) {
+        Backlog backlog = group.backlog;
+        for (BacklogQueue queue : backlog.all()) {
+            for (BacklogEntry dead : backlog.purge(queue, port.now())) {
+                accounting.discard(group, dead, DropReason.EXPIRED);
+            }
+            releaseIfDrained(group, queue);
+        }
+        if (backlog.pages != null) {
+            backlog.pages.purgeTail(port.now());
+        }
     }
 
     /** Under {@code reject_new} an acknowledged message stays, even beyond the bounds. */
@@ -65,20 +94,20 @@ final class BacklogLimiter {
         }
     }
 
-    private static boolean isOverfull(Group group) {
+    static boolean isOverfull(Group group) {
         BacklogLimits limits = group.backlog.policy().settings().backlog();
         BacklogPages pages = group.backlog.pages;
         return group.backlog.size() + (pages == null ? 0 : pages.size())
                         > group.quota.maximumMessages(limits)
-                || group.pendingBytes() > group.quota.maximumBytes(limits)
-                || exceedsInMemory(group, limits);
+                || group.pendingBytes() > group.quota.maximumBytes(limits);
     }
 
     /**
      * QoS 0 may stay in memory, where the default limits still hold. What has been read back from
      * disk must not be dropped, even if it exceeds them.
      */
-    private static boolean exceedsInMemory(Group group, BacklogLimits limits) {
+    private static boolean exceedsInMemory(Group group) {
+        BacklogLimits limits = group.backlog.policy().settings().backlog();
         BacklogQueue oldest = group.backlog.oldest();
         return oldest != null
                 && oldest.isQos0()
@@ -97,6 +126,9 @@ final class BacklogLimiter {
     /** Applies the per-key limits after a message was added to a key's queue. */
     void enforceKeyLimits(Group group, BacklogQueue queue) {
         BacklogLimits limits = group.backlog.policy().settings().backlog();
+        if (queue.size() >= group.quota.maximumKeyMessages(limits)) {
+            dropExpired(group);
+        }
         int size = queue.size();
         if (limits.overflow() == Overflow.REJECT_NEW) {
             if (size >= limits.maximumLaneMessages()) {

@@ -9,7 +9,6 @@ import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SegmentOrder;
 import io.rotamq.core.paging.SpillPolicy;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Candidate;
@@ -211,9 +210,7 @@ final class BacklogLoader {
         for (PageRecord record : page) {
             Message message = pager.message(record);
             if (message.isExpired(now)) {
-                group.drops()
-                        .dropMessage(
-                                DropReason.EXPIRED, pager.meter(), message, null, message.topic());
+                pages.expired(message);
                 continue;
             }
             QueueSegment own = nextSegment(segment, message, full);

@@ -11,6 +11,9 @@ import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -113,6 +116,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     void addLast(BacklogEntry entry) {
         paged.tail().add(entry);
         tailCost += BacklogEntry.cost(entry.message());
+        backlog.expiries.add(entry.message());
         updateLimit(entry.message().size());
     }
 
@@ -120,6 +124,21 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     void addFirst(BacklogEntry entry) {
         paged.tail().addFirst(entry);
         tailCost += BacklogEntry.cost(entry.message());
+        backlog.expiries.add(entry.message());
+    }
+
+    /** Drops the expired messages that wait to be written. */
+    void purgeTail(long now) {
+        List<BacklogEntry> dead = new ArrayList<>(0);
+        paged.tail()
+                .removeIf(
+                        entry ->
+                                backlog.expiries.isExpired(entry.message(), now)
+                                        && dead.add(entry));
+        for (BacklogEntry entry : dead) {
+            tailCost -= BacklogEntry.cost(entry.message());
+            owner.accounting().discard(group, entry, DropReason.EXPIRED);
+        }
     }
 
     /** The bytes that the window holds. */
@@ -188,6 +207,31 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     @Override
     public void dropped(DropReason reason, long messages) {
         group.drops().drop(reason, messages, pager.meter());
+    }
+
+    @Override
+    public boolean isOverfull() {
+        return BacklogLimiter.isOverfull(group);
+    }
+
+    /** Publishers are slowed and refused before it is overfull. */
+    @Override
+    public boolean isNearlyFull() {
+        GroupSettings.BacklogLimits limits = group.settings().backlog();
+        return group.pending() >= group.quota.maximumMessages(limits) / 2
+                || group.pendingBytes() >= group.quota.maximumBytes(limits) / 2;
+    }
+
+    @Override
+    public void expired(Message message) {
+        group.drops()
+                .dropMessage(DropReason.EXPIRED, pager.meter(), message, null, message.topic());
+    }
+
+    @Override
+    public void swept() {
+        List.copyOf(paged.segments()).forEach(loader.order::removeIfDrained);
+        owner.afterGrowth(group);
     }
 
     @Override

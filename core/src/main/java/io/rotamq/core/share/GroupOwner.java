@@ -193,7 +193,7 @@ public final class GroupOwner {
         afterGrowth(group);
     }
 
-    private void afterGrowth(Group group) {
+    void afterGrowth(Group group) {
         list(group);
         limiter.enforceLimits(group);
         afterChange(group);
@@ -368,7 +368,7 @@ public final class GroupOwner {
     public void tick() {
         for (Group group : new ArrayList<>(groupsWithBacklog)) {
             retries.tick(group);
-            purge(group);
+            limiter.purge(group);
             limiter.tick(group);
             group.measureBacklog(port.now());
             afterChange(group);
@@ -383,6 +383,7 @@ public final class GroupOwner {
     /** Applies the overflow policy of each backlog that holds more than {@code share} bytes. */
     public void trim(long share) {
         for (Group group : groupsWithBacklog()) {
+            limiter.dropExpired(group);
             if (group.isDurable() && BacklogPages.canPage(group, store)) {
                 limiter.trimQos0(group, share);
             } else {
@@ -424,17 +425,6 @@ public final class GroupOwner {
             limiter.enforceKeyLimits(group, queue);
         }
         afterChange(group);
-    }
-
-    /** Removes expired entries, and those that the offering member has resumed. */
-    private void purge(Group group) {
-        Backlog backlog = group.backlog;
-        for (BacklogQueue queue : backlog.all()) {
-            for (BacklogEntry dead : backlog.purge(queue, port.now())) {
-                accounting.discard(group, dead, DropReason.EXPIRED);
-            }
-            limiter.releaseIfDrained(group, queue);
-        }
     }
 
     private void list(Group group) {

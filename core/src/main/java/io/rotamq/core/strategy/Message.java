@@ -219,6 +219,12 @@ public final class Message implements TracedMessage {
         return deadline != NEVER;
     }
 
+    /** When it expires, by the core's clock; {@code Long.MAX_VALUE} if it never does. */
+    @Internal
+    public long deadline() {
+        return deadline;
+    }
+
     public boolean isExpired(long now) {
         return now >= deadline;
     }

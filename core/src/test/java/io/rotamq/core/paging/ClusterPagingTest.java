@@ -112,6 +112,45 @@ class ClusterPagingTest {
         assertThat(drain(connect("n3", "back-end"))).isEqualTo(PagingRig.range(1, 1_200));
     }
 
+    /** Queues numbered messages with two after each that expire, and waits until those could go. */
+    private void fallBehindExpiringMessages() {
+        fallBehind(2);
+        ClusterClient publisher =
+                new ClusterClient(world.box("n1").node, 1, "mixed").connect(100, 0);
+        world.settle();
+        for (int number = COUNT + 1; number <= 2 * COUNT; number++) {
+            publisher.publish("t", 2, String.valueOf(number));
+            publisher.publish("t", 2, "0", false, 1);
+            publisher.publish("t", 2, "0", false, 1);
+            world.settle();
+        }
+        world.pass(63_000);
+    }
+
+    @Test
+    void pagesWithHolesFollowTheirSessionOnceAndInOrder() {
+        fallBehindExpiringMessages();
+        assertThat(paged("n1")).isLessThan(2 * COUNT);
+
+        connect("n2", "slow").stuck();
+        while (paged("n1") > COUNT / 2) {
+            world.work(1);
+        }
+        ClusterClient last = connect("n3", "slow");
+
+        assertThat(drain(last)).isEqualTo(PagingRig.range(1, 2 * COUNT));
+        assertThat(paged("n1") + paged("n2") + paged("n3")).isZero();
+    }
+
+    @Test
+    void noHolesAreStoredWhileANodeCouldNotReadThem() {
+        registerOlderNode(1);
+
+        fallBehindExpiringMessages();
+
+        assertThat(paged("n1")).isGreaterThan(3 * COUNT);
+    }
+
     @Test
     void newerMessagesWaitBehindThePagesOfTwoPreviousOwners() {
         fallBehind(2);
@@ -233,10 +272,26 @@ class ClusterPagingTest {
 
     @Test
     void nothingBeginsToPageWhileAnOlderNodeIsRegistered() {
+        registerOlderNode(0);
+        ClusterClient slow = connect("n1", "slow");
+        world.settle();
+        slow.subscribe("t", 1).stuck();
+        world.pass(2_500);
+
+        publish("n1", "t", 1, 1, COUNT);
+
+        assertThat(world.total(Counter.PAGED_OUT)).isZero();
+        assertThat(drain(slow)).isEqualTo(range(1, COUNT));
+    }
+
+    private void registerOlderNode(int featureLevel) {
         String key = new RegistryKey.OfNode("old").text();
         SimRegistry registry = world.box("n3").registry;
         registry.write(
-                Registry.Write.put(key, new NodeRecord(1, "old:1", 2, "test").toString(), false),
+                Registry.Write.put(
+                        key,
+                        new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString(),
+                        false),
                 new Registry.Answer() {
                     @Override
                     public void written(long revision) {}
@@ -252,14 +307,5 @@ class ClusterPagingTest {
                     }
                 });
         world.pass(1_100);
-        ClusterClient slow = connect("n1", "slow");
-        world.settle();
-        slow.subscribe("t", 1).stuck();
-        world.pass(2_500);
-
-        publish("n1", "t", 1, 1, COUNT);
-
-        assertThat(world.total(Counter.PAGED_OUT)).isZero();
-        assertThat(drain(slow)).isEqualTo(range(1, COUNT));
     }
 }
