@@ -15,7 +15,7 @@ declare namespace Api {
     title: string;
     description?: string;
     enum?: string[];
-    "x-default"?: string | number | boolean;
+    "x-pool-default"?: string | number | boolean;
   }
 
   interface User {

@@ -14,7 +14,7 @@ test("refuses a wrong token and accepts one pasted with spaces", async () => {
 test("empty views say what to do next", async () => {
   const advice = {
     overview: "Nothing needs attention",
-    groups: "mosquitto_sub -q 1",
+    groups: "rotamq groups create",
     streams: "rotamq streams create",
     clients: "Connect any",
     retained: "with the retain flag",

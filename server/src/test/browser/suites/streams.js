@@ -20,8 +20,12 @@ import {
 test("creates a durable group; shows its lag, blocked keys and dead letters; pauses, redrives and seeks", async (t) => {
   await api("POST", "/streams", { name: "orders", topics: ["orders/#"], key: "topic-level:2" });
   await open("groups");
-  const options = { Type: "key_shared", "On rejection": "dead_letter", "Dead-letter topic": "dead/orders" };
-  await confirm("Create durable group", { Stream: "orders", "Share name": "billing", ...options });
+  const options = {
+    "Keep order by": "topic-level:2",
+    "On rejection": "dead_letter",
+    "Dead-letter topic": "dead/orders",
+  };
+  await confirm("Create durable group", { "Share name": "billing", "Topic filter": "orders/#", ...options });
   for (const key of ["invalid", "stuck", "stuck"])
     await api("POST", "/publish", { topic: `orders/${key}`, payload: `${key} order` });
   await open("overview");
@@ -90,6 +94,31 @@ test("marks a standby, discards a selection of dead letters and then all, and de
   await see("No dead letters");
   await confirm("Delete group");
   assert.equal((await api("GET", "/streams/orders/subscriptions?search=archive")).total, 0);
+});
+
+test("creates a pool and its stream in one form, keeps the input after a refusal, and deletes both", async () => {
+  await open("groups");
+  await button("Create durable group").click();
+  const dialog = page.getByRole("dialog");
+  await field("Share name").fill("pool");
+  await field("Topic filter").fill("+/jobs");
+  await field("Keep order by").fill("topic-level:2");
+  await checkLayout("create-group");
+  await button("Create durable group", dialog).click();
+  await see("stream orders captures", dialog);
+  await field("Topic filter").fill("renders/#");
+  await dialog.getByText("More options").click();
+  await checkLayout("create-group-options");
+  await button("Create durable group", dialog).click();
+
+  await see("rotamq work '$share/pool/renders/#' -- COMMAND");
+  const shown = ["Type", "Routing key", "Attempts", "On rejection"].map((label) => property(label));
+  assert.deepEqual(await Promise.all(shown), ["key_shared", "topic-level:2", "10", "redeliver"]);
+  await api("POST", "/publish", { topic: "renders/a", payload: "job" });
+  await eventually(() => stat("Backlog"), "1");
+  await checkLayout("pool");
+  await confirm("Delete group");
+  assert.equal((await api("GET", "/streams?search=pool")).items.filter(({ name }) => name === "pool").length, 0);
 });
 
 test("creates, edits and deletes a stream, and keeps the input after a refusal", async () => {

@@ -46,6 +46,7 @@ export async function logIn(token) {
 export async function confirm(label, fields = {}, { submit = label, scope = page } = {}) {
   const dialog = page.getByRole("dialog");
   await button(label, scope).click();
+  for (const section of await dialog.locator("summary").all()) await section.click();
   for (const [name, value] of Object.entries(fields)) {
     const control = dialog.getByLabel(name, { exact: true });
     if (typeof value === "boolean") await control.setChecked(value);

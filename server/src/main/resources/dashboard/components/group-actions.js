@@ -1,6 +1,7 @@
 // The buttons that create and change groups.
 /** @import { Page } from "../lib/page.js" */
 /** @import { Options } from "./options.js" */
+import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
 import { groupId, groupName } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
@@ -8,7 +9,7 @@ import { actionButton, change } from "./dialogs.js";
 import { POSITION_HINT, field, input } from "./forms.js";
 import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
 import { changedOptions, flatten, optionFields } from "./options.js";
-import { RETENTION_OPTIONS, streamPath } from "./stream-actions.js";
+import { RETENTION_OPTIONS } from "./stream-actions.js";
 import { name } from "./widgets.js";
 
 /** @param {Api.Group} group @param {Page} page */
@@ -117,7 +118,6 @@ function purgeButton(group, page) {
 
 /** @param {Api.Group} group */
 function deleteButton(group) {
-  const path = `${streamPath(group.stream ?? "")}/subscriptions/${encodeURIComponent(group.share)}`;
   return actionButton({
     label: "Delete group",
     destructive: true,
@@ -125,10 +125,11 @@ function deleteButton(group) {
     question: () => [
       "Delete ",
       name(groupName(group)),
-      ` and its position, with a backlog of ${plural(group.waiting.messages, "message")}? The stream stays.`,
+      `, with a backlog of ${plural(group.waiting.messages, "message")}? Its dead letters stay. `,
+      "A stream that keeps jobs until they are acknowledged goes with its last group.",
     ],
     async run() {
-      await change("DELETE", path, { query: { filter: group.filter } });
+      await change("DELETE", "/group", { query: { ...groupId(group), discard: String(group.waiting.messages > 0) } });
       navigate("groups");
       return "Group deleted.";
     },
@@ -136,32 +137,43 @@ function deleteButton(group) {
 }
 
 /**
- * Creates a durable group; a plain one appears when its first worker subscribes.
- * @param {string} [stream] if not given, the user names it
+ * Creates a durable group, and its stream if it needs one. A plain group appears when its first worker subscribes.
+ * @param {string} [filter] what the form suggests
  */
-export function createGroupButton(stream) {
+export function createGroupButton(filter = "") {
   /** @type {Options} */
-  const options = {
+  const main = {
     share: { label: "Share name", hint: "Workers subscribe to $share/NAME/FILTER.", required: true },
-    filter: { label: "Topic filter", hint: "Empty: the stream's, if it has only one." },
-    type: { ...groupOptions(DURABLE_TYPES).strategy, value: "shared" },
-    start: { label: "Start", hint: "earliest, latest, an age or a time.", value: "earliest" },
+    filter: { label: "Topic filter", hint: "The topics of its jobs, such as jobs/#.", required: true, value: filter },
+    key: {
+      label: "Keep order by",
+      hint: "topic, topic-level:N, client-id or user-property:NAME. Empty: jobs run in any order.",
+    },
+  };
+  /** @type {Options} */
+  const more = {
+    type: { label: "Type", hint: "automatic: key_shared with a key, else shared.", choices: ["", ...DURABLE_TYPES] },
+    start: { label: "Start", hint: "In an existing stream: earliest, latest, an age or a time." },
+    partitions: { label: "Partitions", hint: "Of a new stream." },
     ...subscriptionOptions(),
   };
+  const options = { ...main, ...more };
   const defaults = Object.fromEntries(Object.entries(options).map(([key, { value = "" }]) => [key, value]));
   return actionButton({
     label: "Create durable group",
-    question: () => "A durable group reads a stream, and keeps its position while no worker runs.",
+    question: () =>
+      "A durable group collects jobs also while no worker runs, retries those that fail, and keeps bad ones as dead " +
+      "letters. It gets a stream unless one covers the filter.",
     fields: () => [
-      !stream && field("Stream", input("stream", { required: true }), "Its name, as listed under Streams."),
-      optionFields(options, defaults),
+      optionFields(main, defaults),
+      h("details", h("summary", "More options"), optionFields(more, defaults)),
     ],
     async run(values) {
-      const path = `${streamPath(stream ?? values.stream.trim())}/subscriptions`;
-      /** @type {Api.GroupId} */
-      const group = await change("POST", path, { body: changedOptions(options, defaults, values) });
-      navigate("group", groupId(group));
-      return "Group created.";
+      const body = changedOptions(options, { ...defaults, filter: "" }, values);
+      /** @type {{ created: boolean, subscription: Api.GroupId }} */
+      const { created, subscription } = await change("POST", "/groups", { body });
+      navigate("group", groupId(subscription));
+      return created ? "Group created." : "The group exists already.";
     },
   });
 }

@@ -11,7 +11,7 @@ function optionsOf(schema, prefix = "") {
       const [hint, zero] = (property.description ?? "").split(/ 0: (.*)\./);
       return [
         prefix + key,
-        { label: property.title, hint, zero, choices: property.enum, value: property["x-default"] },
+        { label: property.title, hint, zero, choices: property.enum, value: property["x-pool-default"] },
       ];
     }),
   );

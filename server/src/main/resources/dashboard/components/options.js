@@ -12,7 +12,7 @@ import { name, properties } from "./widgets.js";
  * @property {string} [zero] what 0 means
  * @property {string[]} [choices]
  * @property {boolean} [required]
- * @property {string | number | boolean} [value] of something new
+ * @property {string | number | boolean} [value] in a new group
  */
 /** @typedef {Record<string, Option>} Options by dotted key */
 /** @typedef {Record<string, string | number | boolean | string[]>} Values by dotted key */

@@ -62,12 +62,18 @@ export function groupView(page) {
       const fraction = Math.min(1, total ? (rate(member) ?? 0) / total : member.delivered / (group.delivered || 1));
       return bar(fraction, 1, `${Math.round(100 * fraction)}%`, deliveries.color(member["client-id"]));
     };
-    const none = empty("No members", ["Workers join by subscribing to ", name(groupName(group))]);
+    const none = noMembers(group);
     members.show({ ...group, items: group.members }, (items) => membersTable(items, shareBar, rate), none);
     await deadLetters.update(group, get);
   });
 
   return [top, members.element, h("div.columns", deliveries.element, backlog.element), deadLetters.element, bottom];
+}
+
+/** @param {Api.Group} group */
+function noMembers(group) {
+  const command = `rotamq work '${groupName(group).replaceAll("'", "'\\''")}' -- COMMAND`;
+  return empty("No members", ["Workers join by subscribing to ", name(groupName(group))], command);
 }
 
 /** @param {Api.Group} group @param {Page} page */

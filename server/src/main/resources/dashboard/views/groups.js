@@ -53,7 +53,7 @@ function groupsTable(groups, rates) {
 export function noGroups() {
   return empty(
     "No groups yet",
-    "A group appears when its first worker subscribes:",
-    "mosquitto_sub -q 1 -t '$share/workers/jobs/#'",
+    "A plain group appears when its first worker subscribes. A durable one also collects jobs without workers:",
+    "rotamq groups create pool 'jobs/#'",
   );
 }

@@ -68,7 +68,7 @@ export function streamView(page) {
       heading(
         stream.name,
         ["Captures ", name(stream.topics.join(", ")), ", keyed by ", name(stream.key)],
-        createGroupButton(stream.name),
+        createGroupButton(stream.topics[0]),
         editStreamButton(stream, page),
         deleteStreamButton(stream),
       ),

@@ -23,6 +23,7 @@ import io.rotamq.server.explain.TraceRoutes;
 import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.group.GroupMetrics;
 import io.rotamq.server.group.GroupRoutes;
+import io.rotamq.server.group.PoolRoutes;
 import io.rotamq.server.group.SharingRoutes;
 import io.rotamq.server.history.HistoryRoutes;
 import io.rotamq.server.metrics.MetricsSource;
@@ -140,6 +141,7 @@ final class AdminWiring {
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(groups, nodes));
+        all.add(new PoolRoutes(groups));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new SharingRoutes(groups));

@@ -13,6 +13,11 @@ public final class GroupOptions {
             new GroupOptions(
                     GroupOption.ALL.stream().map(GroupOption::defaultValue).toArray(), false);
 
+    /** What {@code rotamq groups create} gives a group: a job that fails is tried again. */
+    public static final GroupOptions POOL =
+            DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 10)
+                    .with(GroupOption.ON_REJECT, GroupSettings.OnReject.REDELIVER);
+
     private final Object[] values;
     private final RetryPolicy retry;
 

@@ -30,7 +30,7 @@ import java.util.Set;
  * which groups it left out.
  */
 record GroupChanges(GroupDirectory groups) {
-    private static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
+    static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
     private static final List<String> DURABLE_ONLY = GroupOption.keysIn(GroupOption.Scope.DURABLE);
     private static final Set<String> FAILURE_OPTIONS =
             Set.of("dead-letter-topic", "max-attempts", "on-reject");
@@ -55,7 +55,7 @@ record GroupChanges(GroupDirectory groups) {
         }
         Map<String, String> admission = new LinkedHashMap<>(options);
         admission.keySet().retainAll(ADMISSION);
-        SharingRule rule = admission.isEmpty() ? null : parse(withPatterns(name, admission));
+        SharingRule rule = admission.isEmpty() ? null : ruleFor(name, admission);
         List<String> warnings = setDurable(name, durable, options);
         if (rule != null) {
             save(rule, true);
@@ -218,7 +218,7 @@ record GroupChanges(GroupDirectory groups) {
         }
         // The backlog from the time when the group was plain still follows its rule.
         if (Boolean.FALSE.equals(paused) && groups.settings(name).get(GroupOption.PAUSED)) {
-            save(parse(withPatterns(name, Map.of(PAUSED, "false"))), true);
+            save(ruleFor(name, Map.of(PAUSED, "false")), true);
         }
         return warnings;
     }
@@ -284,6 +284,10 @@ record GroupChanges(GroupDirectory groups) {
         texts.put("share", literal(name).share());
         texts.put("filter", name.filter());
         return texts;
+    }
+
+    static SharingRule ruleFor(GroupName name, Map<String, String> options) throws ApiException {
+        return parse(withPatterns(name, options));
     }
 
     private static SharingRule parse(Map<String, String> texts) throws ApiException {

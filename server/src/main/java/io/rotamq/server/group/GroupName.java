@@ -19,12 +19,18 @@ record GroupName(String share, String filter) {
     }
 
     static GroupName of(ApiRequest request) throws ApiException {
-        return new GroupName(
-                share(request), Refusals.parseFilter(request.required("filter")).toString());
+        return parse(share(request), request.required("filter"));
+    }
+
+    static GroupName parse(String share, String filter) throws ApiException {
+        return new GroupName(checked(share), Refusals.parseFilter(filter).toString());
     }
 
     static String share(ApiRequest request) throws ApiException {
-        String share = request.required("share");
+        return checked(request.required("share"));
+    }
+
+    private static String checked(String share) throws ApiException {
         if (!share.matches("[^/+#]+")) {
             throw ApiRequest.invalid(
                     "share", share, "a share name, without $share/ and without /, + and #");

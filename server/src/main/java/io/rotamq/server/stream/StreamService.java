@@ -287,7 +287,7 @@ public final class StreamService {
         return StreamException.notFound("subscription " + group + " has been deleted");
     }
 
-    private void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
+    void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(isInFile(name, group), "subscription " + group);
     }
 

@@ -1,10 +1,12 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
 
 /** Set relations between topic filters. */
-final class TopicFilters {
+@Internal
+public final class TopicFilters {
     private TopicFilters() {}
 
     /** Whether {@code outer} matches every topic that {@code inner} matches. */
@@ -30,7 +32,7 @@ final class TopicFilters {
     }
 
     /** Whether some topic matches both. */
-    static boolean overlap(TopicFilter one, TopicFilter other) {
+    public static boolean overlap(TopicFilter one, TopicFilter other) {
         List<String> a = one.levels();
         List<String> b = other.levels();
         if (excludes(a, b) || excludes(b, a)) {

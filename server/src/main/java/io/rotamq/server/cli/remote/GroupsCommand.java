@@ -1,6 +1,7 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.GroupTables;
@@ -30,6 +31,11 @@ final class GroupsCommand implements Callable<Integer> {
 
     static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new GroupsCommand())
+                .addSubcommand(
+                        OptionFlags.add(
+                                new PoolCommands.Create(context),
+                                GroupOption.ALL,
+                                GroupOptions.POOL))
                 .addSubcommand(new Listing(context))
                 .addSubcommand(new Show(context))
                 .addSubcommand(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null))
@@ -39,6 +45,7 @@ final class GroupsCommand implements Callable<Integer> {
                 .addSubcommand(new DeadLettersCommand(context))
                 .addSubcommand(new GroupActions.MakeDurable(context))
                 .addSubcommand(new GroupActions.Purge(context))
+                .addSubcommand(new PoolCommands.Delete(context))
                 .addSubcommand(new Rules(context))
                 .addSubcommand(new SetGroupCommand.Reset(context));
     }

@@ -74,7 +74,7 @@ public final class OptionHelp {
         if (!choices(option).isEmpty()) {
             schema.put("enum", choices(option));
         }
-        schema.put("x-default", OptionSettings.json(GroupOptions.DEFAULTS, option));
+        schema.put("x-pool-default", OptionSettings.json(GroupOptions.POOL, option));
         return schema;
     }
 }

@@ -1,0 +1,106 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.Route;
+import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.stream.Pools;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and deletes a durable group in one step. */
+@Internal
+public final class PoolRoutes implements ApiModule {
+    private static final String[] FIELDS =
+            Stream.concat(
+                            Stream.of("share", "filter", "type", "start", "stream", "partitions"),
+                            GroupOption.ALL.stream().map(GroupOption::key))
+                    .toArray(String[]::new);
+
+    private final GroupDirectory groups;
+    private final Pools pools;
+
+    record Deleted(String deleted, @Nullable String deletedStream, List<String> warnings) {}
+
+    public PoolRoutes(GroupDirectory groups) {
+        this.groups = groups;
+        this.pools = new Pools(groups.node().streams(), groups.streams());
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                Route.post("/api/v1/groups", this::create),
+                Route.delete("/api/v1/group", this::delete));
+    }
+
+    @Override
+    public String openApi() {
+        return "/openapi/pools.yaml";
+    }
+
+    private Map<String, Object> create(ApiRequest request) throws ApiException, IOException {
+        Map<String, String> options = request.fields(FIELDS);
+        String share = options.remove("share");
+        String filter = options.remove("filter");
+        if (share == null || filter == null) {
+            throw ApiException.badRequest("a new group needs a share name and a topic filter");
+        }
+        GroupName name = GroupName.parse(share, filter);
+        // A subscription does not hold these; they are checked first, and set last.
+        Map<String, String> ofRule = new LinkedHashMap<>(options);
+        ofRule.keySet()
+                .removeIf(
+                        key ->
+                                !key.equals(GroupOption.PAUSED.key())
+                                        && !GroupChanges.ADMISSION.contains(key));
+        options.keySet().removeAll(ofRule.keySet());
+        if (!ofRule.isEmpty()) {
+            GroupChanges.ruleFor(name, ofRule);
+        }
+        Pools.Creation pool;
+        try {
+            pool = pools.create(name.subscription(), options);
+        } catch (StreamException e) {
+            throw Refusals.of(e);
+        }
+        List<String> warnings = new ArrayList<>(pool.warnings());
+        if (!ofRule.isEmpty()) {
+            warnings.addAll(new GroupChanges(groups).set(name, ofRule));
+        }
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("created", pool.created());
+        view.put("subscription", StreamOptions.describe(pool.subscription()));
+        view.put("stream-created", pool.streamCreated());
+        view.put("stream", StreamOptions.describe(pool.stream()));
+        view.put("command", "rotamq work " + name.argument() + " -- COMMAND");
+        view.put("warnings", warnings);
+        return view;
+    }
+
+    private Deleted delete(ApiRequest request) throws ApiException {
+        GroupName name = groups.resolve(request);
+        String stream;
+        try {
+            stream = pools.delete(name.subscription(), request.flag("discard")).orElse(null);
+        } catch (StreamException e) {
+            throw Refusals.of(e);
+        }
+        return new Deleted(
+                name.toString(),
+                stream,
+                groups.find(name) == null
+                        ? List.of()
+                        : List.of("Its members stay subscribed, as a plain group"));
+    }
+}

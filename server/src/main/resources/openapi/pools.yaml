@@ -1,0 +1,58 @@
+paths:
+  /api/v1/groups:
+    post:
+      operationId: createGroup
+      summary: Create a durable group, and its stream unless one covers the filter
+      description: >-
+        Omitted options have their x-pool-default. A plain group of that name is converted, and keeps its backlog, its order and the
+        options that it was given. A group that is durable already must have the options that the request names.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewGroup"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedGroup"}}}
+  /api/v1/group:
+    delete:
+      operationId: deleteGroup
+      summary: Delete a durable group
+      description: Its dead letters stay. A stream with until-acknowledged goes with its last group.
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+        - {name: discard, in: query, description: Also if it has unfinished jobs, schema: {type: boolean}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeletedGroup"}}}
+components:
+  schemas:
+    NewGroup:
+      allOf: [{$ref: "#/components/schemas/GroupSettings"}]
+      type: object
+      description: The type is key_shared if a key is given, and otherwise shared.
+      required: [share, filter]
+      properties:
+        share: {type: string}
+        filter: {type: string}
+        stream: {type: string, description: The name of a new stream}
+        partitions: {type: integer, description: Of a new stream}
+        start: {type: string, description: "By default latest, but earliest for the first group of a stream with until-acknowledged"}
+    CreatedGroup:
+      type: object
+      required: [created, subscription, stream-created, stream, command, warnings]
+      properties:
+        created: {type: boolean, description: False if it was durable already}
+        subscription: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
+        stream-created: {type: boolean}
+        stream: {$ref: "#/components/schemas/StreamOptions"}
+        command: {type: string, description: Starts a worker}
+        warnings: {type: array, items: {type: string}}
+    DeletedGroup:
+      type: object
+      required: [deleted, deleted-stream, warnings]
+      properties:
+        deleted: {type: string}
+        deleted-stream: {type: [string, "null"]}
+        warnings: {type: array, items: {type: string}}

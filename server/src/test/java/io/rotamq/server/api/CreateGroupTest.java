@@ -1,0 +1,279 @@
+package io.rotamq.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** What {@code rotamq groups create} chooses and refuses, and what {@code delete} removes. */
+class CreateGroupTest {
+    private static ApiBroker api;
+    private static int groups;
+
+    /** Stands for {@code @} in commands and expected texts. */
+    private final String name = "g" + groups++;
+
+    @BeforeAll
+    static void start(@TempDir Path data) {
+        api = new ApiBroker("storage.enabled=true", "node.data=" + data);
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    @Test
+    void printsWhatItChoseAndTheCommandOfAWorker() {
+        Cli result = succeed("create @ @/# --key topic-level:2");
+
+        assertThat(result.out())
+                .contains(
+                        named("Created the durable group $share/@/@/# in the new stream @."),
+                        "key=topic-level:2",
+                        "retention.until-acknowledged=true",
+                        "type=key_shared",
+                        "max-attempts=10",
+                        "on-reject=redeliver",
+                        named("rotamq work '$share/@/@/#' -- COMMAND"));
+        assertThat(result.err()).isEmpty();
+        assertThat(group().path("problems")).isEmpty();
+    }
+
+    @Test
+    void isSharedWithoutAKeyAndTakesTheOptionsOfSet() {
+        succeed(
+                "create $share/@/@/# --max-attempts 3 --settle explicit --max-members 2 --paused"
+                        + " true --partitions 4");
+
+        assertThat(
+                        settings(
+                                "strategy",
+                                "max-attempts",
+                                "on-reject",
+                                "settle",
+                                "max-members",
+                                "paused"))
+                .containsExactly("shared", "3", "redeliver", "explicit", "2", "true");
+        assertThat(api.get("/streams/" + name).path("partitions").asInt()).isEqualTo(4);
+    }
+
+    @Test
+    void aRepeatChangesNothingAndMustNotContradictTheGroup() {
+        succeed("create @ @/# --key topic --ack-timeout 60");
+        succeed("set @ --max-attempts 4");
+        publish("job");
+
+        assertThat(succeed("create @ @/# --key topic --ack-timeout 1m").out())
+                .contains("exists already");
+        assertThat(refusal("create @ @/# --max-attempts 5")).contains("with another max-attempts");
+        assertThat(refusal("create @ @/# --key client-id")).contains("with another key");
+        assertThat(settings("max-attempts", "key")).containsExactly("4", "topic");
+        assertThat(group().at("/waiting/messages").asInt()).isOne();
+    }
+
+    @Test
+    void ofConcurrentRequestsOneCreatesItAndAllSucceed() {
+        String body = named("{'share':'@','filter':'@/#','key':'topic'}");
+        api.get("/groups");
+        List<CompletableFuture<JsonNode>> answers =
+                IntStream.range(0, 8)
+                        .mapToObj(
+                                _ ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> api.call("POST", "/groups", body),
+                                                Thread::startVirtualThread))
+                        .toList();
+
+        assertThat(answers)
+                .map(answer -> answer.join().path("created").asBoolean())
+                .containsOnlyOnce(true);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    @                               | needs a share name and a topic filter
+                    a+b @/#                         | share
+                    @ @/#/a                         | filter
+                    @ $SYS/#                        | reserved
+                    @ @/# --key level:2             | is not a routing key
+                    @ @/# --max-attempts many       | max-attempts
+                    @ @/# --max-members 0           | max-members
+                    @ @/# --overflow slow           | a durable group has no backlog limits
+                    @ @/# --start soon              | is not a position
+                    @ @/# --type shared --strategy shared | another name for type
+                    """)
+    void aRefusalNamesItsCauseAndCreatesNothing(String arguments, String cause) {
+        int before = api.get("/streams").path("total").asInt();
+
+        assertThat(refusal("create " + arguments)).contains(cause);
+        assertThat(api.get("/streams").path("total").asInt()).isEqualTo(before);
+    }
+
+    @Test
+    void aSecondGroupSharesTheStreamWhichKeepsAJobUntilBothHaveFinishedIt() {
+        succeed("create @ @/# --key topic");
+        publish("before");
+
+        Cli second = succeed("create @-audit @/a");
+        publish("after");
+
+        assertThat(second.out()).contains(named("existing stream @."), "start=latest");
+        assertThat(second.err()).contains("done once by each");
+        finish(api.worker(name, named("$share/@/@/#")), "before", "after");
+        api.awaitValue("/streams/" + name, "/messages", 1);
+        finish(api.worker(name + "-audit", named("$share/@-audit/@/a")), "after");
+        api.awaitValue("/streams/" + name, "/messages", 0);
+    }
+
+    @Test
+    void refusesAnotherKeyAndAFilterThatOnlyOverlapsAndSaysWhatToDo() {
+        succeed("create @ @/a/# --key topic");
+
+        assertThat(refusal("create other @/a/b --key client-id"))
+                .contains(named("stream @ captures"), "give that key, or none");
+        assertThat(refusal("create other @/#")).contains(named("rotamq streams update @ --topic"));
+        Cli.output("streams", "update", name, "--topic", name + "/#", "--admin", api.url());
+        succeed("create @-wide @/#");
+    }
+
+    @Test
+    void theFirstGroupOfAStreamGetsTheJobsThatItWouldOtherwiseRemove() {
+        api.call(
+                "POST",
+                "/streams",
+                named("{'name':'@','topics':['@/#'],'retention':{'until-acknowledged':true}}"));
+        publish("waiting");
+
+        succeed("create @ @/#");
+
+        finish(api.worker(name, named("$share/@/@/#")), "waiting");
+    }
+
+    @Test
+    void warnsOfAnExistingStreamThatRemovesUnfinishedJobsAndLeavesItBehind() {
+        api.call(
+                "POST",
+                "/streams",
+                named("{'name':'@','topics':['@/#'],'retention':{'max-age':'1d'}}"));
+        publish("history");
+
+        assertThat(succeed("create @ @/#").err()).contains("also unfinished jobs");
+        succeed("delete @");
+
+        assertThat(api.get("/streams/" + name).path("messages").asInt()).isOne();
+    }
+
+    @Test
+    void aPlainGroupKeepsItsBacklogItsOrderAndTheOptionsThatItWasGiven() {
+        api.worker(name, named("$share/@/@/#")).leave();
+        succeed("set @ --strategy hash_topic --max-attempts 3");
+        publish("first", "second");
+
+        succeed("create @ @/#");
+        publish("third");
+
+        assertThat(settings("strategy", "key", "max-attempts", "on-reject"))
+                .containsExactly("key_shared", "topic", "3", "redeliver");
+        finish(api.worker(name + "-new", named("$share/@/@/#")), "first", "second", "third");
+    }
+
+    @Test
+    void deletesUnfinishedJobsOnlyOnRequestAndTheStreamWithItsLastGroup() {
+        succeed("create @ @/#");
+        succeed("create @-idle @/b");
+        publish("job");
+
+        assertThat(refusal("delete @")).contains("unfinished jobs (1)", "--discard");
+        assertThat(succeed("delete @ --discard").out()).doesNotContain("stream");
+        assertThat(succeed("delete @-idle --discard").out()).contains(named("and the stream @."));
+        assertThat(api.status("GET", "/streams/" + name)).isEqualTo(404);
+    }
+
+    @Test
+    void theMembersOfADeletedGroupGoOnAsAPlainOne() {
+        succeed("create @ @/#");
+        RawClient worker = api.worker(name, named("$share/@/@/#"));
+
+        JsonNode answer = api.call("DELETE", "/group?share=" + name, "");
+        publish("live");
+
+        assertThat(answer.path("warnings").toString()).contains("plain group");
+        finish(worker, "live");
+        assertThat(refusal("delete @")).contains("is not durable");
+    }
+
+    @Test
+    void aBrokerWithoutStorageSaysWhatItNeeds() {
+        try (ApiBroker volatileBroker = new ApiBroker()) {
+            assertThat(
+                            Cli.run(
+                                            "groups",
+                                            "create",
+                                            "pool",
+                                            "jobs/#",
+                                            "--admin",
+                                            volatileBroker.url())
+                                    .err())
+                    .contains("storage");
+        }
+    }
+
+    private String named(String text) {
+        return text.replace("@", name);
+    }
+
+    private Cli run(String line) {
+        return Cli.run(named("groups " + line + " --admin " + api.url()).split(" "));
+    }
+
+    private Cli succeed(String line) {
+        Cli result = run(line);
+        assertThat(result.status()).as(result.err()).isZero();
+        return result;
+    }
+
+    private String refusal(String line) {
+        Cli result = run(line);
+        assertThat(result.status()).as(result.out()).isNotZero();
+        return result.err();
+    }
+
+    private JsonNode group() {
+        return api.get("/group?share=" + name);
+    }
+
+    private Stream<String> settings(String... keys) {
+        JsonNode settings = group().path("settings");
+        return Stream.of(keys).map(key -> settings.path(key).asString());
+    }
+
+    private void publish(String... jobs) {
+        RawClient device = api.client(name + "-device");
+        Stream.of(jobs).forEach(job -> device.publish(name + "/a", job, 1));
+    }
+
+    private static void finish(RawClient worker, String... jobs) {
+        for (String job : jobs) {
+            Received delivery = worker.delivery();
+            assertThat(delivery.text()).isEqualTo(job);
+            worker.acknowledge(delivery);
+        }
+    }
+}
