@@ -226,7 +226,7 @@ class MakeDurableSimulationTest {
                 } else if (lot < 55 + answering) {
                     answer(pick(workers));
                 } else {
-                    step();
+                    world.step(random, lagging);
                 }
             }
         }
@@ -245,28 +245,6 @@ class MakeDurableSimulationTest {
                 StreamClient.Seen seen = pick(worker.unanswered);
                 acknowledge(seen);
                 worker.answer(seen, true);
-            }
-        }
-
-        private void step() {
-            int lot = random.nextInt(10);
-            if (world instanceof StreamCluster cluster) {
-                if (lot < 4) {
-                    String name = pick(StreamCluster.NAMES);
-                    cluster.instances.get(name).run(name.equals(lagging) ? 1 : random.nextInt(2));
-                } else if (lot < 8) {
-                    cluster.network.step();
-                } else {
-                    cluster.fillVacancies();
-                    cluster.slots.step();
-                    cluster.etcd.step();
-                }
-            } else if (lot < 8) {
-                world.run(random.nextInt(3));
-            } else if (lot < 9 || world.logs.isEmpty()) {
-                world.store.run();
-            } else {
-                pick(List.copyOf(world.logs.values())).run();
             }
         }
 

@@ -74,6 +74,9 @@ class StreamCluster extends StreamWorld {
                                     registry,
                                     network.join(name, incarnation),
                                     ClusterSettings.DEFAULTS));
+            if (rules != null) {
+                core.regroup(rules);
+            }
             streams =
                     ClusterStreams.open(
                             core.streams(),
@@ -203,6 +206,21 @@ class StreamCluster extends StreamWorld {
             }
         }
         throw new AssertionError("the cluster does not come to rest");
+    }
+
+    @Override
+    void step(Random random, String lagging) {
+        int lot = random.nextInt(10);
+        if (lot < 4) {
+            String name = NAMES.get(random.nextInt(NAMES.size()));
+            instances.get(name).run(name.equals(lagging) ? 1 : random.nextInt(2));
+        } else if (lot < 8) {
+            network.step();
+        } else {
+            fillVacancies();
+            slots.step();
+            etcd.step();
+        }
     }
 
     void fillVacancies() {

@@ -16,6 +16,7 @@ import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -55,7 +57,10 @@ class StreamWorld {
     private final boolean[] awake;
     private final long cacheBytes;
     private final Map<String, Integer> sequences = new HashMap<>();
-    private @Nullable StreamClient publisher;
+    @Nullable StreamClient publisher;
+
+    /** Those that a node starts with; null for the defaults. */
+    GroupRules rules;
 
     /** An operation of {@link Streams}. */
     interface Request<T> {
@@ -103,6 +108,9 @@ class StreamWorld {
                                 Authorizer.ALLOW_ALL,
                                 store),
                         1);
+        if (rules != null) {
+            started.regroup(rules);
+        }
         started.streams()
                 .open(
                         store,
@@ -273,6 +281,29 @@ class StreamWorld {
         }
         settle();
         assertThat(client.unconfirmed).isEmpty();
+    }
+
+    /** The next message of each key, from the client of the last {@link #publish}. */
+    void publishWithoutWaiting(String... keys) {
+        for (String key : keys) {
+            publisher.publish("orders/" + key, next(key), 1, -1);
+        }
+    }
+
+    /**
+     * Lets one shard or disk take a step.
+     *
+     * @param lagging in a cluster, the node whose first shard does not run
+     */
+    void step(Random random, String lagging) {
+        int lot = random.nextInt(10);
+        if (lot < 8) {
+            run(random.nextInt(awake.length));
+        } else if (lot < 9 || logs.isEmpty()) {
+            store.run();
+        } else {
+            List.copyOf(logs.values()).get(random.nextInt(logs.size())).run();
+        }
     }
 
     String next(String key) {
