@@ -14,6 +14,7 @@ import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.BacklogEntry;
@@ -190,6 +191,11 @@ final class ShardPort implements LocalShard, GroupPort {
     @Override
     public long nextArrival() {
         return shard.sequence().nextArrival(shard.now());
+    }
+
+    @Override
+    public long arrivalsEnd() {
+        return MessageSequence.endOfMillisecond(nextArrival());
     }
 
     @Override

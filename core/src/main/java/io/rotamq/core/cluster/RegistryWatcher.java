@@ -7,6 +7,7 @@ import io.rotamq.core.cluster.Cluster.RecordListener;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.MembershipIndex;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
@@ -83,8 +84,17 @@ final class RegistryWatcher implements Registry.Watcher {
         }
         hasSnapshot = true;
         applying = false;
+        own.forEach(this::noteRegistration);
         checkCompleteness();
         cluster.reassignKeyQueues(false);
+    }
+
+    private void noteRegistration(Entry own) {
+        if (RegistryKey.parse(own.key()) instanceof RegistryKey.OfNode
+                && NodeRecord.parse(own.value()).incarnation() == cluster.ports().incarnation()
+                && cluster.replicated().recovered().registered()) {
+            cluster.reassignKeyQueues(false);
+        }
     }
 
     private RegistryCompleteness completeness() {
@@ -126,6 +136,7 @@ final class RegistryWatcher implements Registry.Watcher {
                 announcer.removed(change.key(), revision);
             } else if (change instanceof Change.Written(Entry entry)
                     && membership.self().equals(MembershipIndex.node(key))) {
+                noteRegistration(entry);
                 Member member = announcer.observed(entry);
                 if (member != null) {
                     RemoteRoutes.memberAgeChanged(member);

@@ -8,10 +8,10 @@ import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that this node owns a group's key queues, or has not finished handing them over. Earlier
- * releases ignore it.
+ * Tells what the local backlog of a {@code key_shared} group is in a cluster. Earlier releases
+ * ignore it.
  *
- * @param generation that of the backlog which it had when it last held the whole; 0 if it has not
+ * @param generation that of the group's whole backlog, if this node has it or its rest; otherwise 0
  */
 @Internal
 public record KeyQueueRecord(String group, long generation) {

@@ -74,6 +74,15 @@ class RepeatedHandOverTest {
         runSeeds(true, List.of(Fault.values()));
     }
 
+    /**
+     * Nodes start at once and miss each other; and a follower is adopted after the owner's crash.
+     */
+    @Test
+    void itHoldsUnderSeedsThatOnceFoundAFault() {
+        new Run(77, false, List.of(Fault.STOP)).run();
+        new Run(34, true, List.of(Fault.values())).run();
+    }
+
     private static void runSeeds(boolean replicated, List<Fault> faults) {
         for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
             try {

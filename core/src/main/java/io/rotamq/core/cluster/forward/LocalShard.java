@@ -30,6 +30,9 @@ public interface LocalShard extends SessionPort {
     /** The next arrival number, which orders messages on this node. */
     long nextArrival();
 
+    /** Exceeds the arrival numbers that any shard has given out so far. */
+    long arrivalsEnd();
+
     /** The journal's write position, to be passed to {@link #afterCommit}. */
     long written();
 

@@ -12,6 +12,7 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
@@ -54,6 +55,7 @@ public final class KeyQueueOwnership {
 
     private final LocalShard shard;
 
+    private final Routes routes;
     private final Membership membership;
     private final RecoveredGroups recovered;
     private final Link link;
@@ -75,6 +77,7 @@ public final class KeyQueueOwnership {
             ForwardReceiver receiver) {
         this.shard = shard;
 
+        this.routes = node.routes();
         this.membership = membership;
         this.recovered = recovered;
         this.link = link;
@@ -162,7 +165,10 @@ public final class KeyQueueOwnership {
 
     private void forget(OwnershipState state) {
         states.remove(state.group);
-        state.queued.release(() -> {});
+        Group current = routes.group(state.group.shareName(), state.group.filter());
+        if (current == null || current.equals(state.group)) {
+            state.queued.forget(); // otherwise the record is that of its successor
+        }
         endHandOver(state);
         detachFromOwner(state);
         resume(state);
@@ -217,7 +223,7 @@ public final class KeyQueueOwnership {
             state.group.setKeyOwner(null);
             state.sender = null;
             state.merge = new BacklogMerge();
-            state.queued.acquire();
+
             locks().handOver(state.group, HandOverStage.MERGING);
             startQuery(state);
         } else if (state.awaited.removeIf(
@@ -377,7 +383,7 @@ public final class KeyQueueOwnership {
         state.requester = null;
         resign(state);
         endHandOver(state);
-        if (before == null && hasAdoptedQueues(state.group)) {
+        if (hasAdoptedQueues(state.group)) {
             state.queued.assumeWholeIfUnrecorded();
         }
         RemoteSession remote =

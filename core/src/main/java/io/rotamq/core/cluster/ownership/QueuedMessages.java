@@ -5,7 +5,6 @@ import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
@@ -38,8 +37,11 @@ final class QueuedMessages {
     private long highestSent;
 
     private long end;
-    private boolean stored;
-    private boolean deleting;
+
+    /** Whether the store may be that of an earlier release, which recorded no generation. */
+    private boolean unrecorded;
+
+    private boolean releasing;
 
     /**
      * @param recovered the stored generation; null if none is stored
@@ -47,10 +49,11 @@ final class QueuedMessages {
     QueuedMessages(LocalShard shard, Group group, @Nullable Long recovered) {
         this.shard = shard;
         this.group = group;
-        this.stored = recovered != null;
+        this.unrecorded = recovered == null;
         this.whole = recovered == null ? Generations.NONE : recovered;
         this.end = whole == Generations.NONE ? 0 : ALL_ARRIVALS;
         close();
+        store();
     }
 
     /** Messages with lower arrival numbers must reach a new owner before it admits new ones. */
@@ -60,13 +63,6 @@ final class QueuedMessages {
 
     long wholeGeneration() {
         return whole;
-    }
-
-    /** This node has become the owner, and collects the backlog. */
-    void acquire() {
-        if (!stored) {
-            store();
-        }
     }
 
     /** This node has the whole backlog, and admits new messages to it. */
@@ -84,7 +80,7 @@ final class QueuedMessages {
     /** No more new messages are admitted. */
     void close() {
         if (end == ALL_ARRIVALS) {
-            end = MessageSequence.endOfMillisecond(shard.nextArrival());
+            end = shard.arrivalsEnd();
         }
     }
 
@@ -97,47 +93,51 @@ final class QueuedMessages {
 
     /** For the adopted store of an earlier release, which did not record that it was the owner. */
     void assumeWholeIfUnrecorded() {
-        if (!stored && whole == Generations.NONE) {
+        if (unrecorded) {
             whole = 1;
             end = ALL_ARRIVALS;
+            store();
+            unrecorded = false;
         }
     }
 
     private void store() {
-        stored = true;
         MessageStore store = shard.messageStore();
         if (store != null) {
             new KeyQueueRecord(group.toString(), whole).put(store.journal().record());
         }
     }
 
-    /** Whether {@link #release} has anything to do. */
+    /** Whether the rest of the whole backlog is here, as far as {@link #release} has told. */
     boolean isHeld() {
-        return stored || whole != Generations.NONE;
+        return whole != Generations.NONE;
     }
 
     /** None of these messages is left. Runs the action once a restart would know that. */
     void release(Runnable then) {
         whole = Generations.NONE;
-        highestSent = Generations.NONE;
         end = 0;
-        MessageStore store = shard.messageStore();
-        if (stored && store != null) {
-            deleting = true;
-            KeyQueueRecord.delete(store.journal().record(), group.toString());
-            store.journal()
-                    .afterCommit(
-                            Journal.Action.eitherWay(
-                                    () -> {
-                                        deleting = false;
-                                        then.run();
-                                    }));
-        }
-        stored = false;
+        store();
+        releasing = true;
+        shard.afterCommit(
+                -1,
+                Journal.Action.eitherWay(
+                        () -> {
+                            releasing = false;
+                            then.run();
+                        }));
     }
 
     boolean isReleased() {
-        return !isHeld() && !deleting;
+        return !isHeld() && !releasing;
+    }
+
+    /** The group has ended, or has no key queues any more. */
+    void forget() {
+        MessageStore store = shard.messageStore();
+        if (store != null) {
+            KeyQueueRecord.delete(store.journal().record(), group.toString());
+        }
     }
 
     /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues of that owner. */

@@ -9,12 +9,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What recovery has found that a group's owner depends on. Thread-safe. */
+/** What a starting node must know before it decides on a group's owner. Thread-safe. */
 @Internal
 public final class RecoveredGroups {
     private final Membership membership;
     private final Map<String, Long> generations = new ConcurrentHashMap<>();
     private volatile Set<String> recovering = Set.of();
+
+    private volatile boolean registered;
 
     public RecoveredGroups(Membership membership) {
         this.membership = membership;
@@ -35,6 +37,16 @@ public final class RecoveredGroups {
         return changed;
     }
 
+    /**
+     * The watch has shown this process's registration, and so every node that could have become an
+     * owner without knowing of it. True if that is news. Called on the registry's thread.
+     */
+    public boolean registered() {
+        boolean first = !registered;
+        registered = true;
+        return first;
+    }
+
     /** Whether all recovered messages are in their backlogs. */
     public boolean isDone() {
         return recovering.isEmpty();
@@ -42,6 +54,6 @@ public final class RecoveredGroups {
 
     /** While it is, the group's ownership is not decided and no query is answered. */
     boolean isRecovering(String group) {
-        return !membership.isComplete() || recovering.contains(group);
+        return !registered || !membership.isComplete() || recovering.contains(group);
     }
 }
