@@ -8,7 +8,7 @@ import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupMembers;
-import io.rotamq.core.share.KeyOwnerResolver;
+import io.rotamq.core.share.GroupPort.KeyOwnerResolver;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.source.GroupSources;

@@ -1,16 +1,20 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.paging.QueueLimit;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.share.GroupPort.KeyOwnerResolver;
 import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.ForwardToNode;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
+import io.rotamq.core.workload.DropCounts;
 import io.rotamq.core.workload.PendingCounts;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -63,7 +67,7 @@ public final class Group implements LogSubject {
     private final DropCounts drops = new DropCounts(this);
 
     final PendingCounts pending = new PendingCounts();
-    final KeyBackpressure keyBackpressure = new KeyBackpressure();
+    final Backpressure.PerKey keyBackpressure = new Backpressure.PerKey();
     final Watermarks watermarks = new Watermarks(this);
     final GroupQuota quota = new GroupQuota(this);
 
@@ -323,6 +327,12 @@ public final class Group implements LogSubject {
     /** What its backlog has on disk. */
     public PagedUsage paged() {
         return quota.paged();
+    }
+
+    /** How far its backlog may grow, and why. */
+    @Internal
+    public QueueLimit backlogLimit(PageBudget budget) {
+        return quota.limit(budget);
     }
 
     /** Whether publishers that feed the group are being slowed. */

@@ -5,6 +5,7 @@ import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** What dispatching needs from the shard that it runs on. */
@@ -56,4 +57,18 @@ public interface GroupPort {
 
     /** Tells every shard to resume the publishers that this back-pressure slowed. */
     void backpressureReleased(Backpressure backpressure);
+
+    /**
+     * Decides which node owns the key queues of a {@code key_shared} group. There is one owner at a
+     * time, so that each key has at most one message in flight in the whole cluster.
+     */
+    @Internal
+    interface KeyOwnerResolver {
+        /**
+         * The group has begun to order by key, and is paused. Once the owner is known, {@link
+         * GroupOwner#resumeDispatch} must be called exactly once. Called on any thread; must not
+         * block.
+         */
+        void resolve(Group group);
+    }
 }

@@ -1,8 +1,10 @@
-package io.rotamq.core.share;
+package io.rotamq.core.workload;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -14,24 +16,25 @@ import org.jspecify.annotations.Nullable;
  * use.
  */
 @SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
+@Internal
 public final class DropCounts {
     private static final DropReason[] REASONS = DropReason.values();
 
-    private final Group group;
+    private final LogSubject group;
     private volatile @Nullable AtomicLongArray counts;
 
-    DropCounts(Group group) {
+    public DropCounts(LogSubject group) {
         this.group = group;
     }
 
     /** Counts a drop here and in the calling shard's meter, with an optional detail for the log. */
-    void drop(DropReason reason, Meter meter, @Nullable Object detail) {
+    public void drop(DropReason reason, Meter meter, @Nullable Object detail) {
         count(reason);
         meter.drop(reason, 1, group, detail);
     }
 
     /** The same for messages that were not read from disk. */
-    void drop(DropReason reason, long messages, Meter meter) {
+    public void drop(DropReason reason, long messages, Meter meter) {
         if (messages > 0) {
             create().getAndAdd(reason.ordinal(), messages);
             meter.drop(reason, messages, group, null);
@@ -39,7 +42,7 @@ public final class DropCounts {
     }
 
     /** Like {@link #drop}, and shows it in traces; {@code client} is its recipient, if any. */
-    void dropMessage(
+    public void dropMessage(
             DropReason reason,
             Meter meter,
             Message message,
@@ -56,7 +59,7 @@ public final class DropCounts {
     }
 
     /** The counts of the reasons that have occurred. */
-    Map<DropReason, Long> byReason() {
+    public Map<DropReason, Long> byReason() {
         AtomicLongArray array = counts;
         if (array == null) {
             return Map.of();
