@@ -55,6 +55,22 @@ paths:
                       bytes: {type: [number, "null"], description: Per second}
                       delayed-ms: {type: integer, description: For how long in all the connection was not read}
                       slowed: {type: boolean, description: Whether that happened in the last ten seconds}
+                  jobs:
+                    type: [array, "null"]
+                    description: Its unsettled jobs from durable groups; the 100 that have run longest
+                    items:
+                      type: object
+                      required: [group, topic, stream, partition, offset, attempt, running-seconds, explicit, overdue]
+                      properties:
+                        group: {type: string}
+                        topic: {type: string}
+                        stream: {type: string}
+                        partition: {type: integer}
+                        offset: {type: integer, format: int64}
+                        attempt: {type: integer}
+                        running-seconds: {type: number}
+                        explicit: {type: boolean, description: "Whether a publish ends it, and not its PUBACK"}
+                        overdue: {type: boolean, description: Whether its deadline has passed}
                   refusals: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
     delete:
@@ -113,7 +129,7 @@ components:
         protocol: {type: [string, "null"]}
         session-expiry: {type: integer}
         queued: {type: integer}
-        in-flight: {type: integer}
+        in-flight: {type: integer, description: "Deliveries that are unacknowledged, or not yet settled explicitly"}
         window: {type: integer}
         login: {type: [string, "null"], description: "anonymous, unverified, password, token, certificate or http"}
         connected-at: {type: [string, "null"], format: date-time}

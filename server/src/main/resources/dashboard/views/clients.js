@@ -112,6 +112,7 @@ export function clientView(page) {
       subscribeRefused(client),
       diskNotice(client.disk),
       h("div.stats", clientStats(client)),
+      client.jobs?.length ? card("Unsettled jobs", jobsTable(client.jobs)) : null,
       card("Subscriptions", subscriptionsTable(client.subscriptions)),
       h(
         "div.columns",
@@ -162,6 +163,17 @@ function connection(client) {
     ["Disconnect reason", reason ? [h("code", reason), h("small", client["disconnect-detail"])] : NONE],
     ["Session expiry", expiry >= NEVER_EXPIRES ? "Never" : `${duration(expiry)} after a disconnect`],
   ]);
+}
+
+/** @param {Api.ClientJob[]} jobs */
+function jobsTable(jobs) {
+  return table(jobs, (job) => `${job.group}:${job.partition}:${job.offset}:${job.attempt}`, {
+    Group: (job) => filterLink(job.group),
+    Topic: (job) => name(job.topic),
+    "Running for": (job) => h("span.tags", duration(job["running-seconds"]), job.overdue && badge("Overdue", "bad")),
+    Message: (job) => `partition ${job.partition}, offset ${job.offset}`,
+    Attempt: (job) => job.attempt,
+  });
 }
 
 /** @param {Api.Subscription[]} subscriptions */

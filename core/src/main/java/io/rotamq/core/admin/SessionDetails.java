@@ -3,6 +3,7 @@ package io.rotamq.core.admin;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
+import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.paging.PagedUsage;
@@ -21,10 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record SessionDetails(
         SessionStatus status, List<Options> subscriptions, @Nullable Activity activity) {
+    private static final int MAX_JOBS = 100;
+
     /**
      * What the client has done here.
      *
      * @param traffic of its current connection, or else its last
+     * @param jobs the longest-running ones; null in the answer of a node that runs an earlier
+     *     release
      */
     @Internal
     public record Activity(
@@ -34,7 +39,8 @@ public record SessionDetails(
             PagedUsage disk,
             Traffic traffic,
             Map<String, Long> drops,
-            @Nullable RateStatus rateLimit) {}
+            @Nullable RateStatus rateLimit,
+            @Nullable List<UnsettledJob> jobs) {}
 
     /** One subscription, as it was granted. */
     public record Options(
@@ -65,7 +71,8 @@ public record SessionDetails(
                 entry.session().paged(),
                 client == null ? earlier : client.traffic(),
                 entry.drops(),
-                client == null ? null : client.rateStatus());
+                client == null ? null : client.rateStatus(),
+                entry.session().sourceDeliveries().unsettled(MAX_JOBS));
     }
 
     private static Options options(Subscription subscription) {

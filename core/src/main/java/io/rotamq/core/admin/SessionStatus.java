@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param protocol null while offline
  * @param sessionExpiry in seconds
+ * @param inFlight deliveries that are unacknowledged, or not yet settled explicitly
  * @param window QoS 1 and 2 deliveries that may be in flight; 0 while offline
  * @param login how the client logged in; like the times, null if that was before a restart or on
  *     another node
@@ -53,7 +54,7 @@ public record SessionStatus(
                 session.expiryInterval(),
                 session.subscriptions().size(),
                 session.queued(),
-                session.inflight(),
+                session.sourceDeliveries().unfinished(),
                 details == null ? 0 : details.window(),
                 identity.hasConnection() ? identity.grant().method().label() : null,
                 time(entry.connectedAt()),

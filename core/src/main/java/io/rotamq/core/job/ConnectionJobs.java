@@ -8,6 +8,7 @@ import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,26 @@ public final class ConnectionJobs {
                 yield null;
             }
         };
+    }
+
+    /** Up to so many unsettled jobs, the longest-running first. */
+    public List<UnsettledJob> unsettled(int limit) {
+        return trackers.stream()
+                .flatMap(each -> each.unsettled().limit(limit))
+                .sorted(Comparator.comparingDouble(UnsettledJob::runningSeconds).reversed())
+                .limit(limit)
+                .toList();
+    }
+
+    /**
+     * The unsettled jobs less the PUBACKs that are due; only explicit settlement makes them differ.
+     */
+    public int beyondPubacks() {
+        return trackers.stream()
+                .flatMap(JobTracker::jobs)
+                .mapToInt(
+                        job -> (job.state == Job.State.ENDED ? 0 : 1) - (job.awaitsPuback ? 1 : 0))
+                .sum();
     }
 
     /** The broker ends the connection for a timeout, which has been charged already. */

@@ -79,6 +79,19 @@ final class Job implements DeliveryListener {
         return Integer.parseInt(property("attempt"));
     }
 
+    UnsettledJob describe(String group, long now) {
+        return new UnsettledJob(
+                group,
+                topic.toString(),
+                property("stream"),
+                Integer.parseInt(property("partition")),
+                Long.parseLong(property("offset")),
+                attempt(),
+                Math.max(0, now - sentAt) / 1e3,
+                settleTopic != null,
+                state == State.OVERDUE);
+    }
+
     boolean hasMessageOf(Job other) {
         return property("offset").equals(other.property("offset"))
                 && property("partition").equals(other.property("partition"));

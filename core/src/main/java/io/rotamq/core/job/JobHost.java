@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link JobTracker} needs of its member and connection. Called on the session's shard. */
 public interface JobHost {
 
+    /** The group, as {@code $share/name/filter}. */
+    String group();
+
     JobRules rules();
 
     /** Sends a message with a credit that was claimed for it. */

@@ -8,6 +8,7 @@ import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,11 +192,18 @@ public final class JobTracker {
     }
 
     int running() {
-        int running = 0;
-        for (Job job = first; job != null; job = job.next) {
-            running += job.state == Job.State.RUNNING ? 1 : 0;
-        }
-        return running;
+        return (int) jobs().filter(job -> job.state == Job.State.RUNNING).count();
+    }
+
+    /** Oldest first, with those that have ended and await their PUBACK. */
+    Stream<Job> jobs() {
+        return Stream.iterate(first, Objects::nonNull, job -> job.next);
+    }
+
+    Stream<UnsettledJob> unsettled() {
+        long now = loop.now() - unreadMillis;
+        return jobs().filter(job -> job.state != Job.State.ENDED)
+                .map(job -> job.describe(host.group(), now));
     }
 
     boolean isFinished() {

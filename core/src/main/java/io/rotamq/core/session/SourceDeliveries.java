@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
@@ -15,6 +16,7 @@ import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +121,18 @@ public final class SourceDeliveries {
         return jobs == null
                 ? ConnectionJobs.NO_SUCH_JOB
                 : jobs.settle(publish.topic(), publish.payload());
+    }
+
+    /**
+     * The session's unfinished deliveries: a job that is settled explicitly outlasts its PUBACK.
+     */
+    public int unfinished() {
+        return session.inflight() + (outbox.jobs == null ? 0 : outbox.jobs.beyondPubacks());
+    }
+
+    /** Up to so many of the connection's jobs from durable groups, the longest-running first. */
+    public List<UnsettledJob> unsettled(int limit) {
+        return outbox.jobs == null ? List.of() : outbox.jobs.unsettled(limit);
     }
 
     /** Null unless a trace wants this session's events about the message. */

@@ -166,6 +166,11 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     }
 
     @Override
+    public String group() {
+        return member.group().toString();
+    }
+
+    @Override
     public JobRules rules() {
         return rules.get();
     }

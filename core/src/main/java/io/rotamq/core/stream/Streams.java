@@ -9,6 +9,7 @@ import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -168,17 +169,18 @@ public final class Streams {
             String name, SubscriptionFilter group, int limit, Callback<Redrive.Result> then)
             throws StreamException {
         SubscriptionDefinition subscription = subscription(name, group);
-        TopicName topic = subscription.retry().deadLetterTopic();
-        if (topic == null) {
-            throw StreamException.conflict(group + " has no dead-letter-topic");
-        }
-        backend()
-                .redrive(
-                        catalog.get(name),
-                        subscription,
-                        catalog.capturing(topic).orElseThrow(),
-                        limit,
-                        then);
+        TopicName topic =
+                Objects.requireNonNullElse(
+                        subscription.retry().deadLetterTopic(), DefaultDeadLetters.TOPIC);
+        StreamDefinition letters =
+                catalog.capturing(topic)
+                        .orElseThrow(
+                                () ->
+                                        StreamException.conflict(
+                                                group
+                                                        + " has no dead-letter-topic, and has given"
+                                                        + " no job up"));
+        backend().redrive(catalog.get(name), subscription, letters, limit, then);
     }
 
     /** Lists, counts or decides the dead letters in one partition, at its leader. */

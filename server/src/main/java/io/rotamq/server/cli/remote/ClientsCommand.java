@@ -121,6 +121,24 @@ final class ClientsCommand {
                     "generation",
                     "no-local",
                     "retain-as-published");
+            jobsAndRefusals(answer);
+        }
+
+        private void jobsAndRefusals(JsonNode answer) {
+            if (!answer.path("jobs").isEmpty()) {
+                printLine("");
+                printLine("Unsettled jobs:");
+                JsonTables.rows(
+                        answer.path("jobs"),
+                        context.out(),
+                        "group",
+                        "topic",
+                        "partition",
+                        "offset",
+                        "attempt",
+                        "running-seconds",
+                        "overdue");
+            }
             if (!answer.path("refusals").isEmpty()) {
                 printLine("");
                 JsonTables.rows(

@@ -1,0 +1,130 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.ReasonCode;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The stream that keeps dead letters without any setup, and its bounds. */
+class DeadLetterStoreTest {
+    private static final long DAY = Duration.ofDays(1).toMillis();
+
+    private final StreamWorld world = new StreamWorld();
+
+    private StreamClient worker(long maxBytes) {
+        world.node.deadLetterStore().enable(maxBytes);
+        world.declare(
+                SubscriptionType.SHARED,
+                1,
+                GroupOptions.DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 3));
+        StreamClient worker = world.connect("w", 10, 0);
+        worker.explicit = true;
+        worker.subscribe(StreamWorld.GROUP, 1);
+        return worker;
+    }
+
+    private void giveUp(StreamClient worker) {
+        world.publish(1, "k");
+        worker.settle(worker.unanswered.removeFirst(), "dead");
+        world.pass(1_100);
+    }
+
+    private DeadLetterReply letters() {
+        return world.call(
+                then ->
+                        world.node
+                                .streams()
+                                .deadLetters(
+                                        DefaultDeadLetters.NAME, 0, DeadLetterRequest.COUNT, then));
+    }
+
+    private void passDays(int days) {
+        world.tick(days * DAY);
+        world.pass(2_500);
+    }
+
+    @Test
+    void warnsForDaysBeforeItRemovesAnOldLetterAndCountsTheRemoval() {
+        giveUp(worker(1 << 20));
+
+        passDays(10);
+        assertThat(letters().expiring()).isEmpty();
+        passDays(1);
+        assertThat(letters().expiring()).containsExactly(StreamWorld.GROUP);
+        passDays(2);
+        assertThat(letters().count(StreamWorld.GROUP)).isOne();
+        passDays(2);
+
+        assertThat(world.node.dropped(DropReason.RETENTION)).isOne();
+        assertThat(letters().counts()).isEmpty();
+        assertThat(letters().expiring()).isEmpty();
+    }
+
+    @Test
+    void warnsBeforeItsSizeRemovesALetter() {
+        StreamClient worker = worker(8_000);
+        int given = 0;
+        do {
+            giveUp(worker);
+            given++;
+        } while (given < 100 && letters().expiring().isEmpty());
+        assertThat(letters().count(StreamWorld.GROUP)).isEqualTo(given).isGreaterThan(10);
+
+        for (int i = 0; i < given; i++) {
+            giveUp(worker);
+        }
+
+        long kept = letters().count(StreamWorld.GROUP);
+        assertThat(kept).isLessThan(2L * given);
+        assertThat(world.node.dropped(DropReason.RETENTION)).isEqualTo(2L * given - kept);
+    }
+
+    @Test
+    void aJobStaysInItsGroupUntilItsLetterIsCommitted() {
+        StreamClient worker = worker(1 << 20);
+        world.publish(1, "k");
+
+        worker.settle(worker.unanswered.removeFirst(), "dead");
+        for (int round = 0; round < 20; round++) {
+            world.store.run();
+            world.run(0);
+            world.run(1);
+            world.logs.forEach(
+                    (name, log) -> {
+                        if (!name.startsWith(DefaultDeadLetters.NAME)) {
+                            log.run();
+                        }
+                    });
+            world.tick(100);
+        }
+        world.crash();
+
+        assertThat(world.read(DefaultDeadLetters.NAME, 0)).isEmpty();
+        assertThat(world.worker("next").payloads()).containsExactly("k:0");
+    }
+
+    @Test
+    void noSubscriberSeesItsLettersAndItDeclaresNothingElse() {
+        world.node.deadLetterStore().enable(1 << 20);
+        world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
+        StreamClient other = world.connect("other", 10, 0);
+        other.subscribe("$share/x/y", 1, "subscription-type", "mine");
+        other.subscribe("$SYS/dead-letters", 1);
+
+        giveUp(worker(1 << 20));
+
+        assertThat(other.subacks)
+                .allMatch(each -> each.reasonCodes().equals(List.of(ReasonCode.GRANTED_QOS_1)));
+        assertThat(other.seen).isEmpty();
+        assertThat(letters().count(StreamWorld.GROUP)).isOne();
+    }
+}
