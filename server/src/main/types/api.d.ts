@@ -200,7 +200,17 @@ declare namespace Api {
     disk?: Disk | null;
     traffic?: Counts | null;
     drops?: Counts | null;
+    jobs?: ClientJob[] | null;
     refusals?: Refusal[];
+  }
+  interface ClientJob {
+    group: string;
+    topic: string;
+    partition: number;
+    offset: number;
+    attempt: number;
+    "running-seconds": number;
+    overdue: boolean;
   }
   interface Ban {
     kind: string;
