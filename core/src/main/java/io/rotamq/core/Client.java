@@ -38,6 +38,21 @@ public final class Client {
         connection.writable();
     }
 
+    /** Whether packets wait for the client's rate limit. */
+    public boolean isSlowed() {
+        return connection.isSlowed();
+    }
+
+    /** The peer sends no more. If packets still wait, reading pauses until they are handled. */
+    public void inputEnded() {
+        connection.inputEnded();
+    }
+
+    /** The socket is about to be closed: handles what waits for the rate limit, at once. */
+    public void finishInput() {
+        connection.finishInput();
+    }
+
     /** The socket is closed, by either side. */
     public void closed() {
         connection.closed();

@@ -170,12 +170,7 @@ public final class Shard {
                                         || cluster.nodesBelow(ConnectionJobs.FEATURE_LEVEL)
                                                 .isEmpty()),
                 new SubscribeHandler(
-                        loop,
-                        shared.routes(),
-                        node.streams(),
-                        shared.retained(),
-                        authorizer,
-                        node.cluster()),
+                        loop, shared.routes(), node.streams(), shared.retained(), node.cluster()),
                 pipeline,
                 throttled,
                 authorizer);
@@ -263,6 +258,11 @@ public final class Shard {
     /** Runs an action on this shard's loop; any thread. */
     public void execute(Runnable action) {
         post(new Task.Run(action));
+    }
+
+    /** At shutdown, while streams still store: handles the publishes that wait for a rate limit. */
+    public void finishInput() {
+        connections.finishInput();
     }
 
     /** Shutdown, step 1, on all shards before step 2: publishes the undelayed wills. */

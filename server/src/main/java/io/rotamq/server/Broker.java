@@ -267,6 +267,8 @@ public final class Broker implements RunningBroker {
             open.stopAccepting();
         }
         if (loops.areStarted()) {
+            shards.onEach(Shard::finishInput);
+            shards.onEach(shard -> {}); // lets other shards store those publishes
             if (data != null) {
                 data.resign();
             }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Authorization through a service that denies "no/", ignores "acl/" and allows the rest. */
 @Timeout(120)
@@ -116,9 +118,67 @@ class AuthorizationHookTest {
         assertThat(client.receive().text()).isEqualTo("known");
         assertThat(mayPublish(client, "newer")).isFalse();
         assertThat(client.trySubscribe(SubscribePacket.id(2).filter("a", 0).filter("b", 0)).codes())
-                .containsExactly(0x87, 0x87);
+                .containsExactly(0x80, 0x80);
         assertThat(broker.run("clients show steady").out())
                 .contains("the authorization service is unavailable");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anMqtt3PublishIsNotAcknowledgedDuringAnOutageAndArrivesWhenItIsSentAgain(int qos) {
+        RawClient reader = client("reader");
+        reader.subscribe("t", 0);
+        ConnectPacket device = ConnectPacket.v4("old-" + qos).resume();
+        PublishPacket publish = PublishPacket.of("t", "kept").qos(qos, 1);
+        service.answer(503, "");
+
+        assertThat(broker.client(device).send(publish).readUntilClosed(RawClient.PATIENCE))
+                .isEmpty();
+
+        service.answer(204, "");
+        broker.client(device).publish(publish);
+        assertThat(reader.receive().text()).isEqualTo("kept");
+    }
+
+    @Test
+    void anOutageIsNeitherReportedNorCountedAsADenial() throws Exception {
+        service.answer(503, "");
+        RawClient client = client("new");
+
+        client.send(
+                PublishPacket.of("t", "x"),
+                PublishPacket.of("t", "x").qos(1, 1),
+                PublishPacket.of("t", "x").qos(2, 2));
+
+        assertThat(client.expect(Type.PUBACK).code()).isEqualTo(0x80);
+        assertThat(client.expect(Type.PUBREC).code()).isEqualTo(0x80);
+        assertThat(broker.login(ConnectPacket.v4("old").will(WillMessage.of("w", "x"))))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void anOutageDoesNotProlongADenial() throws Exception {
+        configure("security.http.authorize.cache: 0");
+        RawClient client = client("denied");
+        PublishPacket publish = PublishPacket.of("no/1", "x").qos(1, 1);
+        assertThat(client.publish(publish).code()).isEqualTo(0x87);
+
+        service.answer(503, "");
+
+        assertThat(client.publish(publish).code()).isEqualTo(0x80);
+    }
+
+    @Test
+    void duringAnOutageAnMqtt3ClientRenewsItsSubscriptionsAndIsDisconnectedForNewOnes() {
+        ConnectPacket device = ConnectPacket.v4("subscriber").resume();
+        broker.client(device).subscribe("known", 1);
+        service.answer(503, "");
+
+        RawClient again = broker.client(device);
+        again.subscribe("known", 1);
+        again.send(SubscribePacket.id(9).filter("new", 1));
+
+        assertThat(again.readUntilClosed(RawClient.PATIENCE)).isEmpty();
     }
 
     @Test
@@ -228,7 +288,7 @@ class AuthorizationHookTest {
         service.answer(503, "");
 
         assertThat(client.trySubscribe(SubscribePacket.id(2).filter("once", 0)).code())
-                .isEqualTo(0x87);
+                .isEqualTo(0x80);
         assertThat(broker.metric(failures)).isEqualTo(before + 1);
     }
 

@@ -9,8 +9,11 @@ import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -24,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes one connection's requests, and caches the answers of an authorization service. An
- * answer about a publish that has just expired is used while it is refreshed, and for as long as
- * the service fails. Owned by the connection's shard.
+ * answer about a publish that has just expired is used while it is refreshed, and a permission for
+ * as long as the service fails. Owned by the connection's shard.
  */
 final class ClientAccess {
     private static final int MAX_CACHE_BYTES = 128 * 1024;
@@ -48,8 +51,8 @@ final class ClientAccess {
         final AccessRequest request;
         Decision decision = Decision.ASK;
 
-        /** Whether the service has ever answered this request. */
-        boolean answered;
+        /** Whether the decision only stands in for an answer that the service did not give. */
+        boolean outage;
 
         boolean refreshing;
         long refreshAt = Long.MIN_VALUE;
@@ -57,6 +60,19 @@ final class ClientAccess {
 
         Entry(AccessRequest request) {
             this.request = request;
+        }
+    }
+
+    /** A request is not granted; after an {@code outage} the client may try it again. */
+    record Refusal(String reason, boolean outage) {
+        ReasonCode code() {
+            return outage ? ReasonCode.UNSPECIFIED_ERROR : ReasonCode.NOT_AUTHORIZED;
+        }
+
+        static @Nullable Refusal of(Decision decision, boolean outage) {
+            return decision instanceof Decision.Denied(var reason)
+                    ? new Refusal(reason, outage)
+                    : null;
         }
     }
 
@@ -71,22 +87,47 @@ final class ClientAccess {
         return authorizer.rateLimit(identity);
     }
 
-    /** Why the publish is denied; null if it is not. */
-    @Nullable String denial(Publish publish) {
+    /** Null if the publish is allowed. */
+    @Nullable Refusal refusal(Publish publish) {
         Decision decision = local(publish);
-        if (decision.equals(Decision.ASK)) {
-            decision = entry(publish).decision;
+        if (!decision.equals(Decision.ASK)) {
+            return Refusal.of(decision, false);
         }
-        return decision instanceof Decision.Denied(var reason) ? reason : null;
+        Entry entry = entry(publish);
+        return Refusal.of(entry.decision, entry.outage);
     }
 
-    /** The decision on a subscription, with the service's answer if it was left to that. */
-    Decision resolve(Decision decision, SubscriptionFilter filter, int qos) {
+    /** Null if the subscription is allowed. An outage does not take away one that exists. */
+    @Nullable Refusal refusal(SubscriptionFilter filter, int qos, Session session) {
+        Decision decision = authorizer.subscribeOrJoin(identity, filter, qos);
         Entry entry =
                 cache == null || !decision.equals(Decision.ASK)
                         ? null
                         : cache.get(new AccessRequest.Subscribing(filter, qos));
-        return entry == null ? decision : entry.decision;
+        if (entry == null) {
+            return Refusal.of(decision, false);
+        }
+        Subscription existing = session.subscription(filter);
+        boolean stays = entry.outage && existing != null && existing.grant().qos() >= qos;
+        return stays ? null : Refusal.of(entry.decision, entry.outage);
+    }
+
+    /** Why the service could not be asked about one of the filters; null if it could. */
+    @Nullable String outage(Subscribe subscribe, Session session) {
+        for (SubscribeRequest each : subscribe.requests()) {
+            SubscriptionFilter filter =
+                    cache == null ? null : SubscriptionFilter.parse(each.filter());
+            Refusal refusal = filter == null ? null : refusal(filter, each.qos(), session);
+            if (refusal != null && refusal.outage()) {
+                return refusal.reason();
+            }
+        }
+        return null;
+    }
+
+    /** Whether the publish need not wait for the service. */
+    boolean canDecide(Publish publish) {
+        return unanswered(publish) == null;
     }
 
     private Decision local(Publish publish) {
@@ -198,11 +239,11 @@ final class ClientAccess {
         entry.refreshing = false;
         entry.refreshAt = loop.now() + answer.validMillis();
         if (answer.failed()
-                && entry.answered
+                && entry.decision instanceof Decision.Allowed
                 && entry.request instanceof AccessRequest.Publishing) {
             entry.usableUntil = Long.MAX_VALUE;
         } else {
-            entry.answered = !answer.failed();
+            entry.outage = answer.failed();
             entry.decision = answer.decision();
             entry.usableUntil = entry.refreshAt + (answer.failed() ? 0 : answer.validMillis());
         }

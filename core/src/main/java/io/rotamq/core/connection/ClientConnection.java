@@ -4,6 +4,7 @@ import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
+import io.rotamq.core.connection.InboundQueue.Finish;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -66,14 +67,15 @@ public final class ClientConnection implements AttachedClient {
             EventLoop loop,
             Connections connections,
             SessionLifecycle sessions,
-            ConnectHandler connects) {
+            ConnectHandler connects,
+            HeldPackets.Budget budget) {
         this.transport = transport;
         this.loop = loop;
         this.connections = connections;
         this.sessions = sessions;
         this.connects = connects;
         this.timer = new ConnectionTimer(loop);
-        this.inbound = new InboundQueue(this, loop, new ReadControl(transport, timer));
+        this.inbound = new InboundQueue(this, loop, new ReadControl(transport, timer), budget);
     }
 
     public void receive(Packet packet) {
@@ -130,11 +132,29 @@ public final class ClientConnection implements AttachedClient {
         if (closed) {
             return;
         }
-        if (state != null) {
-            violation(e.reasonCode(), e.getMessage());
-        } else {
+        if (state == null) {
             connects.malformed(e, this);
+            return;
         }
+        finishInput();
+        if (!closed) {
+            violation(e.reasonCode(), e.getMessage());
+        }
+    }
+
+    /** Whether packets wait for the rate limit. */
+    public boolean isSlowed() {
+        return inbound.isSlowed();
+    }
+
+    /** The peer sends no more. */
+    public void inputEnded() {
+        inbound.inputEnded();
+    }
+
+    /** Handles at once what waits for the rate limit; that may close the connection. */
+    public void finishInput() {
+        inbound.finish(Finish.EVERYTHING);
     }
 
     /** The outbound buffer has room again. */
@@ -150,6 +170,7 @@ public final class ClientConnection implements AttachedClient {
             return;
         }
         removed = true;
+        finishInput();
         closed = true;
         detach(false);
         if (packets != null) {
@@ -172,7 +193,7 @@ public final class ClientConnection implements AttachedClient {
 
     /** Holds back further packets until {@link #accept}. */
     void bufferInput() {
-        inbound.hold();
+        inbound.awaitConnack();
     }
 
     /** From now on the session sees this connection's end. */
@@ -206,14 +227,14 @@ public final class ClientConnection implements AttachedClient {
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
     void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
-        inbound.stopWaiting();
+        timer.received();
         accepted = true;
         transport.send(connack);
         session.attach(transport, limits);
         if (keepAliveSeconds > 0 && !closed) {
             timer.startKeepAlive(keepAliveSeconds * 1_500L, this::keepAliveExpired);
         }
-        inbound.release();
+        inbound.accepted(keepAliveSeconds);
     }
 
     private void keepAliveExpired() {
@@ -303,11 +324,26 @@ public final class ClientConnection implements AttachedClient {
     /** Disconnects a client that broke the protocol; its will is published. */
     void violation(ReasonCode reasonCode, String reason) {
         loop.meter().count(Counter.PROTOCOL_ERRORS);
-        disconnect(reasonCode, reason);
+        disconnect(reasonCode, reason, Finish.NOTHING);
+    }
+
+    /** Disconnects an MQTT 3 client whose publish cannot be acknowledged. */
+    void disconnectUnanswered(ReasonCode reasonCode, String reason) {
+        if (inbound.isFinishing()) {
+            inbound.finish(Finish.QOS_0); // the caller of that closes it
+        } else {
+            disconnect(reasonCode, reason, Finish.QOS_0);
+        }
     }
 
     @Override
     public void disconnect(ReasonCode reasonCode, String reason) {
+        boolean revoked = reasonCode == ReasonCode.NOT_AUTHORIZED;
+        disconnect(reasonCode, reason, revoked ? Finish.NOTHING : Finish.EVERYTHING);
+    }
+
+    private void disconnect(ReasonCode reasonCode, String reason, Finish finish) {
+        inbound.finish(finish);
         if (state != null && !closed && reasonCode != ReasonCode.SERVER_SHUTTING_DOWN) {
             loop.meter().refuse(Operation.CONNECTION, reasonCode, state.identity, reason);
         }
@@ -328,7 +364,7 @@ public final class ClientConnection implements AttachedClient {
     public void accessChanged() {
         if (state != null) {
             state.access.expireIfReloaded();
-            inbound.updateLimit(state);
+            inbound.updateLimit();
         }
     }
 
@@ -339,11 +375,12 @@ public final class ClientConnection implements AttachedClient {
 
     @Override
     public Traffic traffic() {
-        return transport.traffic();
+        return inbound.handled(transport.traffic());
     }
 
     @Override
     public void takenOver() {
+        finishInput();
         closeReason = DisconnectReason.TAKEN_OVER;
         sendDisconnect(ReasonCode.SESSION_TAKEN_OVER, closeReason.detail());
         if (!closed) {

@@ -43,4 +43,12 @@ final class ConnectionState {
     boolean isV5() {
         return version.isV5();
     }
+
+    /** Only then may reading be paused: a consumer's acknowledgements must get through. */
+    boolean onlyPublishes() {
+        Session session = session();
+        return session.subscriptions().isEmpty()
+                && session.inflight() == 0
+                && session.queued() == 0;
+    }
 }

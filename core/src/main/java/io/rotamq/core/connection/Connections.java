@@ -22,6 +22,7 @@ public final class Connections {
     private final PublishPipeline pipeline;
     private final ThrottledPublishers throttled;
     private final Authorizer authorizer;
+    private final HeldPackets.Budget heldPackets = new HeldPackets.Budget();
     private final Set<ClientConnection> open = new LinkedHashSet<>();
 
     public Connections(
@@ -43,7 +44,8 @@ public final class Connections {
 
     /** Takes a new connection, which has a limited time for its CONNECT. */
     public ClientConnection accept(Connection transport) {
-        ClientConnection client = new ClientConnection(transport, loop, this, sessions, connects);
+        ClientConnection client =
+                new ClientConnection(transport, loop, this, sessions, connects, heldPackets);
         open.add(client);
         loop.meter().count(Counter.CONNECTIONS_OPENED);
         client.startConnectTimeout(() -> connects.timedOut(client));
@@ -65,6 +67,11 @@ public final class Connections {
     void remove(ClientConnection client) {
         open.remove(client);
         loop.meter().count(Counter.CONNECTIONS_CLOSED);
+    }
+
+    /** At shutdown, handles what waits for a rate limit while it can still be delivered. */
+    public void finishInput() {
+        List.copyOf(open).forEach(ClientConnection::finishInput);
     }
 
     /**

@@ -1,116 +1,277 @@
 package io.rotamq.core.connection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.client.RateStatus;
+import io.rotamq.core.client.Traffic;
+import io.rotamq.core.connection.HeldPackets.Stage;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Pingresp;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Subscribe;
-import java.util.ArrayDeque;
+import io.rotamq.mqtt.Unsubscribe;
 import java.util.Deque;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when each packet of a connection is handled: at once, or in order after the CONNACK or an
- * authorization. Owned by the connection's shard.
+ * Decides when each packet of a connection is handled: at once, or in order after the CONNACK, an
+ * authorization or the rate limit. A client that is over its rate is read on, within a bound of
+ * memory, so that its pings and acknowledgements overtake its publishes. Owned by the connection's
+ * shard.
  */
 final class InboundQueue {
+    /** What is still handled of the packets that wait when a connection ends. */
+    enum Finish {
+        NOTHING,
+        /** A publish has been left unacknowledged, and those behind it must not overtake it. */
+        QOS_0,
+        EVERYTHING
+    }
+
     private final ClientConnection client;
     private final EventLoop loop;
     private final ReadControl reads;
+    private final HeldPackets.Budget budget;
     private @Nullable PacketHandler handler;
-    private @Nullable ClientAccess access;
+    private @Nullable ConnectionState peer;
 
     /** Null while packets are handled at once. */
-    private @Nullable Deque<Packet> held;
+    private @Nullable HeldPackets held;
 
+    /** Null unless the client has a rate limit. */
+    private @Nullable PublishRateLimiter limiter;
+
+    /** For the CONNACK or an authorization. */
     private boolean waiting;
 
-    InboundQueue(ClientConnection client, EventLoop loop, ReadControl reads) {
+    private boolean overRate;
+
+    /** From the first publish over the rate until nothing is held any more. */
+    private boolean slowed;
+
+    private boolean inputEnded;
+    private @Nullable Finish finishing;
+    private int keepAliveSeconds;
+    private @Nullable Timer pingTimer;
+
+    InboundQueue(
+            ClientConnection client, EventLoop loop, ReadControl reads, HeldPackets.Budget budget) {
         this.client = client;
         this.loop = loop;
         this.reads = reads;
+        this.budget = budget;
     }
 
-    void attach(PacketHandler packets, ConnectionState peer) {
+    void attach(PacketHandler packets, ConnectionState state) {
         handler = packets;
-        access = peer.access;
-        updateLimit(peer);
+        peer = state;
+        updateLimit();
+    }
+
+    /** Holds back further packets until {@link #accepted}. */
+    void awaitConnack() {
+        hold();
+        waiting = true;
+        updateReading();
+    }
+
+    void accepted(int keepAlive) {
+        keepAliveSeconds = keepAlive;
+        waiting = false;
+        release(false);
     }
 
     boolean isHolding() {
         return held != null;
     }
 
+    boolean isSlowed() {
+        return slowed;
+    }
+
     void receive(Packet packet) {
         if (held == null) {
             authorize(packet);
+        } else if (finishing != null) {
+            finish(packet, Stage.RECEIVED);
+        } else if (!slowed) {
+            held.addLast(packet, Stage.RECEIVED);
+        } else if (requireNonNull(handler).overtakes(packet)) {
+            handler.receive(packet);
         } else {
-            held.add(packet);
+            readAhead(packet, held);
         }
+    }
+
+    private HeldPackets hold() {
+        if (held == null) {
+            held = new HeldPackets(budget);
+        }
+        return held;
+    }
+
+    private void readAhead(Packet packet, HeldPackets queue) {
+        boolean settled =
+                packet instanceof Publish publish && requireNonNull(handler).settleEarly(publish);
+        queue.addLast(packet, settled ? Stage.SETTLED : Stage.RECEIVED);
+        // What does not fit is handled early; reading then waits until the rate has caught up.
+        while (budget.isExceeded() && !waiting && !queue.isEmpty()) {
+            next(queue);
+        }
+        if (packet instanceof Disconnect) {
+            inputEnded();
+        }
+        updateReading();
     }
 
     private void authorize(Packet packet) {
-        Deque<AccessRequest> unanswered = Objects.requireNonNull(access).unanswered(packet);
+        Deque<AccessRequest> unanswered = requireNonNull(peer).access.unanswered(packet);
         if (unanswered == null) {
             handle(packet);
-        } else {
-            ask(packet, unanswered);
+            return;
         }
-    }
-
-    /** Holds the packet, and those behind it, until the authorization service has answered. */
-    private void ask(Packet packet, Deque<AccessRequest> requests) {
-        Runnable proceed =
+        hold().addFirst(packet, Stage.AUTHORIZED);
+        waiting = true;
+        updateReading();
+        peer.access.ask(
+                unanswered,
+                () -> !client.isClosed(),
                 () -> {
-                    if (!client.isClosed()) {
-                        stopWaiting();
-                        handle(packet);
-                        release();
-                    }
-                };
-        hold();
-        // A SUBSCRIBE drains the mailbox, so it must not run inside it.
-        Objects.requireNonNull(access)
-                .ask(
-                        requests,
-                        () -> !client.isClosed(),
-                        packet instanceof Subscribe
-                                ? () -> loop.schedule(loop.now(), proceed)
-                                : proceed);
+                    waiting = false;
+                    release(true);
+                });
     }
 
     private void handle(Packet packet) {
-        if (Objects.requireNonNull(handler).receive(packet) && !client.isClosed()) {
-            reads.count((Publish) packet);
+        if (requireNonNull(handler).receive(packet)
+                && limiter != null
+                && !client.isClosed()
+                && limiter.exceeds((Publish) packet)) {
+            hold();
+            overRate = true;
+            slowed = true;
+            updateReading();
         }
-    }
-
-    /** Holds back further packets until {@link #stopWaiting} and {@link #release}. */
-    void hold() {
-        held = held == null ? new ArrayDeque<>() : held;
-        if (!waiting) {
-            waiting = true;
-            reads.pause(ReadControl.BUFFERING);
-        }
-    }
-
-    void stopWaiting() {
-        waiting = false;
-        reads.resume(ReadControl.BUFFERING);
     }
 
     /** Handles the packets that were held back, until one of them has to wait. */
-    void release() {
-        while (held != null && !waiting && !client.isClosed()) {
-            Packet next = held.poll();
-            if (next == null) {
+    private void release(boolean inMailbox) {
+        while (held != null && !waiting && finishing == null && !client.isClosed()) {
+            if (held.isEmpty() && (!overRate || inputEnded)) {
                 held = null;
+                slowed = false;
+            } else if (overRate || (slowed && reads.isPaused(ReadControl.BACKPRESSURE))) {
+                break;
+            } else if (inMailbox && held.startsWithSubscribe()) {
+                releaseSoon(); // a SUBSCRIBE drains the mailbox, so it must not run inside it
+                break;
             } else {
-                authorize(next);
+                next(held);
             }
         }
+        updateReading();
+    }
+
+    private void releaseSoon() {
+        loop.schedule(loop.now(), () -> release(false));
+    }
+
+    private void next(HeldPackets queue) {
+        HeldPackets.Entry entry = requireNonNull(queue.poll());
+        switch (entry.stage()) {
+            case RECEIVED -> authorize(entry.packet());
+            case AUTHORIZED -> handle(entry.packet());
+            case SETTLED -> requireNonNull(handler).confirmSettlement((Publish) entry.packet());
+        }
+    }
+
+    private void updateReading() {
+        if (held == null || (slowed && !waiting && !inputEnded && !held.isFull())) {
+            reads.resume(ReadControl.QUEUED);
+        } else if (!reads.isPaused(ReadControl.QUEUED)) {
+            reads.pause(ReadControl.QUEUED);
+        }
+        if (pingTimer == null && keepAliveSeconds > 0 && hidesPings()) {
+            pingTimer = loop.schedule(loop.now() + keepAliveSeconds * 500L, this::answerHiddenPing);
+        }
+    }
+
+    private boolean hidesPings() {
+        return slowed && !inputEnded && held != null && held.isFull();
+    }
+
+    /**
+     * A PINGREQ may lie in the socket behind more publishes than can be held. The client would give
+     * up on it and lose them, so it is answered unseen.
+     */
+    private void answerHiddenPing() {
+        pingTimer = null;
+        if (slowed && !inputEnded) {
+            client.send(Pingresp.INSTANCE);
+            updateReading();
+        }
+    }
+
+    /** A publisher goes on at its rate; a consumer must not keep its deliveries for that long. */
+    void inputEnded() {
+        if (slowed) {
+            inputEnded = true;
+            if (!requireNonNull(peer).onlyPublishes()) {
+                removeLimit();
+            }
+            releaseSoon();
+            updateReading();
+        }
+    }
+
+    /** The connection ends: what waits for the rate, here and in the transport, is handled now. */
+    void finish(Finish extent) {
+        if (!slowed || held == null || client.isClosed()) {
+            return;
+        }
+        finishing = finishing == null || extent.compareTo(finishing) < 0 ? extent : finishing;
+        removeLimit();
+        HeldPackets queue = held;
+        for (HeldPackets.Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
+            finish(entry.packet(), entry.stage());
+        }
+        if (!client.isClosed()) {
+            client.transport().drainInput();
+        }
+    }
+
+    /** Leaves subscriptions as they are: the client never learns of a change. */
+    private void finish(Packet packet, Stage stage) {
+        PacketHandler packets = requireNonNull(handler);
+        if (!(packet instanceof Publish publish)) {
+            boolean subscribes = packet instanceof Subscribe || packet instanceof Unsubscribe;
+            if (finishing != Finish.NOTHING && !subscribes) {
+                packets.receive(packet);
+            }
+        } else if (stage == Stage.SETTLED) {
+            packets.confirmSettlement(publish);
+        } else if (finishing == Finish.NOTHING
+                || (finishing == Finish.QOS_0 && publish.qos() > 0)) {
+            drop(DropReason.NOT_AUTHORIZED, publish);
+        } else if (!requireNonNull(peer).access.canDecide(publish)) {
+            drop(DropReason.NOT_AUTHORIZED, publish);
+        } else {
+            packets.receive(publish);
+        }
+    }
+
+    private void drop(DropReason reason, Publish publish) {
+        loop.meter().drop(reason, 1, requireNonNull(peer).identity, publish.topic());
+    }
+
+    boolean isFinishing() {
+        return finishing != null;
     }
 
     void applyBackpressure() {
@@ -118,18 +279,63 @@ final class InboundQueue {
     }
 
     void releaseBackpressure() {
+        if (slowed && reads.isPaused(ReadControl.BACKPRESSURE)) {
+            releaseSoon();
+        }
         reads.resume(ReadControl.BACKPRESSURE);
     }
 
-    void updateLimit(ConnectionState peer) {
-        reads.limit(loop, peer.identity, peer.access.rateLimit());
+    /** A limit that is already in force keeps its state. */
+    void updateLimit() {
+        RateLimit limit = requireNonNull(peer).access.rateLimit();
+        if (limit.equals(limiter == null ? RateLimit.NONE : limiter.limit())) {
+            return;
+        }
+        removeLimit();
+        if (!limit.equals(RateLimit.NONE)) {
+            limiter = new PublishRateLimiter(loop, peer.identity, limit, this::withinRate);
+        }
+        if (slowed) {
+            releaseSoon();
+        }
+    }
+
+    private void withinRate() {
+        overRate = false;
+        release(false);
+    }
+
+    private void removeLimit() {
+        if (limiter != null) {
+            limiter.cancel();
+            limiter = null;
+        }
+        overRate = false;
     }
 
     @Nullable RateStatus rateStatus() {
-        return reads.rateStatus();
+        return limiter == null ? null : limiter.status();
+    }
+
+    /** The messages that have been handled. */
+    Traffic handled(Traffic read) {
+        return held == null ? read : held.subtractFrom(read);
     }
 
     void close() {
         reads.close();
+        removeLimit();
+        if (pingTimer != null) {
+            pingTimer.cancel();
+        }
+        while (held != null && !held.isEmpty()) {
+            HeldPackets.Entry entry = requireNonNull(held.poll());
+            if (slowed
+                    && entry.stage() != Stage.SETTLED
+                    && entry.packet() instanceof Publish left) {
+                drop(DropReason.NOT_AUTHORIZED, left);
+            }
+        }
+        slowed = false;
     }
 }

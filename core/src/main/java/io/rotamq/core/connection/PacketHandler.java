@@ -1,8 +1,10 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
+import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connect;
@@ -60,7 +62,7 @@ final class PacketHandler {
                     AckHandler.pubrec(peer.session(), id, code, details);
             case Pubrel pubrel -> publishes().release(pubrel);
             case Pubcomp pubcomp -> AckHandler.pubcomp(peer.session(), pubcomp.packetId());
-            case Subscribe subscribe -> subscribes.subscribe(subscribe, peer, client);
+            case Subscribe subscribe -> subscribe(subscribe);
             case Unsubscribe unsubscribe -> subscribes.unsubscribe(unsubscribe, peer, client);
             case Pingreq _ -> client.send(Pingresp.INSTANCE);
             case Disconnect disconnect -> disconnect(disconnect);
@@ -71,11 +73,43 @@ final class PacketHandler {
         return false;
     }
 
+    /** Whether the packet may be handled ahead of earlier ones that wait for the rate limit. */
+    boolean overtakes(Packet packet) {
+        return switch (packet) {
+            case Pingreq _, Puback _, Pubrec _, Pubcomp _ -> true;
+            case Pubrel pubrel -> peer.session().state().awaitsPubrel(pubrel.packetId());
+            default -> false;
+        };
+    }
+
+    /**
+     * True if the publish has settled a job; it is {@linkplain #confirmSettlement confirmed} in
+     * order.
+     */
+    boolean settleEarly(Publish publish) {
+        return ConnectionJobs.isSettleTopic(publish.topic())
+                && SourceDeliveries.settle(peer.session(), publish) == null;
+    }
+
+    void confirmSettlement(Publish publish) {
+        publishes().confirmSettlement(publish);
+    }
+
     private PublishHandler publishes() {
         if (publishes == null) {
             publishes = connections.publishHandler(client, peer);
         }
         return publishes;
+    }
+
+    /** MQTT 3 has one code for every refusal, which clients take as final. */
+    private void subscribe(Subscribe subscribe) {
+        String outage = peer.isV5() ? null : peer.access.outage(subscribe, peer.session());
+        if (outage == null) {
+            subscribes.subscribe(subscribe, peer, client);
+        } else {
+            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, outage);
+        }
     }
 
     private void disconnect(Disconnect disconnect) {

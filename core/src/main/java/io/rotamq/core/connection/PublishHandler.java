@@ -13,7 +13,6 @@ import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.ThrottledPublishers;
-import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.Details;
@@ -150,12 +149,25 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         return refusal == null;
     }
 
+    /** Acknowledges a settlement that has taken effect ahead of earlier publishes. */
+    void confirmSettlement(Publish publish) {
+        if (publish.qos() > 0) {
+            unfinished++;
+        }
+        accepted(publish, Accepted.COMPLETE);
+    }
+
     /** Checks permission and characters; false if the publish was rejected. */
     private boolean admit(Publish publish) {
-        String denial = peer.access.denial(publish);
+        ClientAccess.Refusal denial = peer.access.refusal(publish);
+        if (denial != null && denial.outage()) {
+            report(publish, DropReason.NOT_AUTHORIZED, denial.code(), denial.reason());
+            refuseForNow(publish, denial.code(), denial.reason());
+            return false;
+        }
         if (denial != null) {
-            report(publish, DropReason.NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, denial);
-            reject(publish, ReasonCode.NOT_AUTHORIZED, denial);
+            report(publish, DropReason.NOT_AUTHORIZED, denial.code(), denial.reason());
+            reject(publish, denial.code(), denial.reason());
             return false;
         }
         ReasonCode code =
@@ -224,7 +236,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     private void accepted(Publish publish, Accepted accepted) {
         if (publish.qos() == 0) {
-            if (!accepted.backpressures().isEmpty() && onlyPublishes()) {
+            if (!accepted.backpressures().isEmpty() && peer.onlyPublishes()) {
                 qos0Backpressure.addAll(accepted.backpressures());
                 throttled.add(this);
                 client.pauseReading();
@@ -251,11 +263,19 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     private void refused(Publish publish, Refused refused) {
         report(publish, refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, refused.reason());
-        if (refused != Refused.BACKLOG_FULL && publish.qos() > 0 && !peer.isV5()) {
-            // It must be neither acknowledged nor left unanswered.
-            client.disconnect(ReasonCode.QUOTA_EXCEEDED, refused.reason());
-        } else {
+        if (refused == Refused.BACKLOG_FULL) {
             reject(publish, ReasonCode.QUOTA_EXCEEDED, refused.reason());
+        } else {
+            refuseForNow(publish, ReasonCode.QUOTA_EXCEEDED, refused.reason());
+        }
+    }
+
+    /** An MQTT 3 client must be neither acknowledged nor left unanswered; it sends it again. */
+    private void refuseForNow(Publish publish, ReasonCode code, String reason) {
+        if (publish.qos() > 0 && !peer.isV5()) {
+            client.disconnectUnanswered(code, reason);
+        } else {
+            reject(publish, code, reason);
         }
     }
 
@@ -302,24 +322,13 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
         // MQTT 3 has no Receive Maximum, and an MQTT 5 client is only paused once it overruns it.
         int limit = peer.isV5() ? receiveMaximum() + 1 : receiveMaximum();
-        if (acks.size() >= limit && !enforcesReceiveMaximum() && onlyPublishes()) {
+        if (acks.size() >= limit && !enforcesReceiveMaximum() && peer.onlyPublishes()) {
             client.pauseReading();
         } else if (acks.size() > LAST_IDENTIFIER) {
             client.violation(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
                     "more unacknowledged publishes than there are packet identifiers");
         }
-    }
-
-    /**
-     * Reading may be paused only for a pure publisher: a consumer's acknowledgements must get
-     * through.
-     */
-    private boolean onlyPublishes() {
-        Session session = peer.session();
-        return session.subscriptions().isEmpty()
-                && session.inflight() == 0
-                && session.queued() == 0;
     }
 
     @Override
@@ -364,7 +373,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                 .refusePublish(
                         DropReason.STORAGE, ReasonCode.UNSPECIFIED_ERROR, peer.identity, reason);
         if (!peer.isV5()) {
-            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, reason);
+            client.disconnectUnanswered(ReasonCode.UNSPECIFIED_ERROR, reason);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {
             peer.session().state().forgetInbound(id);
             send(new Pubrec(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);

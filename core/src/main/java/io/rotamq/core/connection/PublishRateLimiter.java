@@ -12,7 +12,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when a connection that publishes over its rate may be read. Owned by its shard. */
+/** Tells when a connection that publishes over its rate may go on. Owned by its shard. */
 final class PublishRateLimiter {
     private static final EventType SLOWED = EventType.warning("client_rate_limited");
     private static final long SHOWN_MILLIS = 10_000;
@@ -41,7 +41,7 @@ final class PublishRateLimiter {
         return limit;
     }
 
-    /** Counts a publish; true if reading must pause until {@code resume} runs. */
+    /** Counts a publish; true if the next one must wait until {@code resume} runs. */
     boolean exceeds(Publish publish) {
         long now = loop.now();
         long forMessages = messages == null ? 0 : messages.take(1, now);
@@ -72,7 +72,7 @@ final class PublishRateLimiter {
                         forMessages >= forBytes ? "over its message rate" : "over its byte rate");
     }
 
-    private static long size(Publish publish) {
+    static long size(Publish publish) {
         return (long) publish.topic().length()
                 + publish.properties().length
                 + publish.payload().length;

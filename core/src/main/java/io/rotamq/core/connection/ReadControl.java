@@ -1,12 +1,6 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.RateLimit;
-import io.rotamq.core.client.RateStatus;
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.Identity;
-import io.rotamq.mqtt.Publish;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stops reading a connection while any reason for that holds, and suspends its keep alive
@@ -15,18 +9,14 @@ import org.jspecify.annotations.Nullable;
 final class ReadControl {
     static final int BACKPRESSURE = 1;
 
-    /** The CONNACK or an authorization is pending. */
-    static final int BUFFERING = 2;
+    /** The {@link InboundQueue} takes no more packets. */
+    static final int QUEUED = 2;
 
-    private static final int RATE_LIMIT = 4;
-    private static final int CLOSED = 8;
+    private static final int CLOSED = 4;
 
     private final Connection transport;
     private final ConnectionTimer timer;
     private int pauses;
-
-    /** Null unless the client has a rate limit. */
-    private @Nullable PublishRateLimiter limiter;
 
     ReadControl(Connection transport, ConnectionTimer timer) {
         this.transport = transport;
@@ -46,36 +36,12 @@ final class ReadControl {
         }
     }
 
-    /** A limit that is already in force keeps its state. */
-    void limit(EventLoop loop, Identity client, RateLimit limit) {
-        if (limiter != null) {
-            if (limiter.limit().equals(limit)) {
-                return;
-            }
-            limiter.cancel();
-            resume(RATE_LIMIT);
-        }
-        limiter =
-                limit.equals(RateLimit.NONE)
-                        ? null
-                        : new PublishRateLimiter(loop, client, limit, () -> resume(RATE_LIMIT));
-    }
-
-    void count(Publish publish) {
-        if (limiter != null && limiter.exceeds(publish)) {
-            pause(RATE_LIMIT);
-        }
-    }
-
-    @Nullable RateStatus rateStatus() {
-        return limiter == null ? null : limiter.status();
+    boolean isPaused(int reason) {
+        return (pauses & reason) != 0;
     }
 
     /** Reading never resumes after this. */
     void close() {
         pauses |= CLOSED;
-        if (limiter != null) {
-            limiter.cancel();
-        }
     }
 }

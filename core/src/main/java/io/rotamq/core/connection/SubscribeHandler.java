@@ -2,8 +2,6 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.Authorizer;
-import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -58,7 +56,6 @@ public final class SubscribeHandler {
     private final Routes routes;
     private final Streams streams;
     private final RetainedStore retained;
-    private final Authorizer authorizer;
     private final @Nullable Cluster cluster;
 
     /** The SUBSCRIBE and UNSUBSCRIBE packets of clients whose declaration is pending, in order. */
@@ -69,13 +66,11 @@ public final class SubscribeHandler {
             Routes routes,
             Streams streams,
             RetainedStore retained,
-            Authorizer authorizer,
             @Nullable Cluster cluster) {
         this.loop = loop;
         this.routes = routes;
         this.streams = streams;
         this.retained = retained;
-        this.authorizer = authorizer;
         this.cluster = cluster;
     }
 
@@ -364,13 +359,9 @@ public final class SubscribeHandler {
         if (session.isDurable() && !loop.storage().canStore()) {
             return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
         }
-        Decision decision =
-                peer.access.resolve(
-                        authorizer.subscribeOrJoin(peer.identity, filter, request.qos()),
-                        filter,
-                        request.qos());
-        if (decision instanceof Decision.Denied(var reason)) {
-            return new Refused(ReasonCode.NOT_AUTHORIZED, reason);
+        ClientAccess.Refusal refusal = peer.access.refusal(filter, request.qos(), session);
+        if (refusal != null) {
+            return new Refused(refusal.code(), refusal.reason());
         }
         return new Granted(filter);
     }

@@ -92,6 +92,12 @@ public interface Connection {
         return true;
     }
 
+    /**
+     * Before a connection is ended: passes the packets that have arrived to its client, within this
+     * call and even while reading is paused.
+     */
+    default void drainInput() {}
+
     /** Flushes what was sent, then closes, also when the peer does not read; idempotent. */
     void close();
 

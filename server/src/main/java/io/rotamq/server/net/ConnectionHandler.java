@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.core.Client;
@@ -57,6 +58,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean closing;
     private boolean inputEnded;
 
+    /** While the core takes the last input, which no pause holds back. */
+    private boolean draining;
+
     /**
      * @param plainTcp whether the pipeline has neither TLS nor WebSocket
      */
@@ -95,7 +99,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
-        if (!closing) {
+        if (draining) {
+            loop.counters().bytesReceived.add(in.readableBytes());
+            read(in);
+        } else if (!closing) {
             loop.counters().bytesReceived.add(in.readableBytes());
             if ((pauses & CONGESTED) == 0 && loop.isCongested()) {
                 loop.counters().congestionPauses.increment();
@@ -123,13 +130,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         Shard shard = loop.shard();
         shard.beginBatch();
         try {
-            if (in == null) {
-                reader.resume(this);
-            } else {
-                reader.read(in, this);
-            }
-        } catch (MqttException bad) {
-            refuse(bad);
+            read(in);
         } catch (Throwable failure) { // close only this connection, and keep the loop running
             abort("serving a connection", failure);
         } finally {
@@ -138,6 +139,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         eviction.track();
         applyPauses();
+    }
+
+    /** Passes the input that has arrived to the core, which is calling and ends the connection. */
+    void drainInput() {
+        if (decoding || draining) {
+            return; // the packet in progress ends it, so those behind it do not count
+        }
+        draining = true;
+        read(null);
+        SocketInput.drain(channel);
+        draining = false;
+    }
+
+    private void read(@Nullable ByteBuf in) {
+        try {
+            if (in == null) {
+                reader.resume(this);
+            } else {
+                reader.read(in, this);
+            }
+        } catch (MqttException bad) {
+            refuse(bad);
+        }
     }
 
     void refuse(MqttException bad) {
@@ -170,7 +194,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Whether the core takes the next packet now. */
     boolean accepts() {
-        return pauses == 0 && !closing;
+        return draining ? !dropsInput() : pauses == 0 && !closing;
     }
 
     /** Whether the CONNECT must stay buffered, to be decoded again. */
@@ -178,7 +202,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return isPaused(CONNECT_PENDING);
     }
 
-    /** Whether the connection is closing, so that further input is dropped. */
+    boolean dropsInput() {
+        return draining ? client == null || client.isClosed() : closing;
+    }
+
+    /** Whether the connection is closing, so that nothing more is sent. */
     boolean isClosing() {
         return closing;
     }
@@ -198,7 +226,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     void pause(int reason) {
         pauses |= reason;
-        if (!decoding) {
+        if (client != null && client.isSlowed()) {
+            channel.config().setAutoClose(false); // a failed write must leave the input readable
+        }
+        if (!decoding && !draining) {
             applyPauses();
         }
     }
@@ -225,6 +256,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!closing && !inputEnded && channel.config().isAutoRead() != reading) {
             channel.config().setAutoRead(reading);
         }
+        if (inputEnded && accepts() && client != null) {
+            client.inputEnded();
+        }
         if (inputEnded && accepts()) {
             connection.close();
         }
@@ -249,6 +283,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 && !handshake.isSuccess()) {
             loop.counters().failedHandshakes.increment();
             log(Rejection.ofHandshake(handshake.cause()));
+        } else if (event instanceof ChannelOutputShutdownEvent && !closing) {
+            lost();
         } else if (event instanceof Rejection rejection) {
             log(rejection);
         }
@@ -294,6 +330,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         closing = true;
+        finishInput();
         reader.close();
         eviction.track();
         outbound.release();
@@ -319,7 +356,37 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!common) {
             loop.failures().record("a connection's pipeline", cause);
         }
-        closeBroken();
+        if (cause instanceof IOException) {
+            lost();
+        } else {
+            closeBroken();
+        }
+    }
+
+    /** The socket has failed. What a slowed client had sent is still read from it. */
+    void lost() {
+        if (client == null || !client.isSlowed()) {
+            closeBroken();
+        } else if (!closing) {
+            closing = true;
+            // Later, because the core may be the caller and is not re-entrant.
+            loop.executor()
+                    .execute(
+                            () -> {
+                                finishInput();
+                                closeBroken();
+                            });
+        }
+    }
+
+    private void finishInput() {
+        try {
+            if (client != null) {
+                client.finishInput();
+            }
+        } catch (Throwable failure) { // must not reach the event loop
+            loop.failures().record("ending a connection", failure);
+        }
     }
 
     /** Closes the connection at once, without flushing. */

@@ -203,7 +203,7 @@ final class MqttConnection implements Connection {
         try {
             outbound.flush(handler.loop());
         } catch (IOException broken) {
-            handler.closeBroken();
+            handler.lost();
             return;
         } catch (RuntimeException | OutOfMemoryError failure) {
             // Copying an unsent remainder allocates; the loop must go on flushing the others.
@@ -281,6 +281,11 @@ final class MqttConnection implements Connection {
         } else {
             handler.pause(ConnectionHandler.BY_CORE);
         }
+    }
+
+    @Override
+    public void drainInput() {
+        handler.drainInput();
     }
 
     @Override

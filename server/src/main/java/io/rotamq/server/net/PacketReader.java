@@ -52,7 +52,7 @@ final class PacketReader {
         if (held == null && in.isReadable() && handler.accepts()) {
             decode(in, handler);
         }
-        if (in.isReadable() && !handler.isClosing()) {
+        if (in.isReadable() && !handler.dropsInput()) {
             hold(in);
         }
         account();

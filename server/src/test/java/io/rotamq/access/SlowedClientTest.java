@@ -1,0 +1,276 @@
+package io.rotamq.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rotamq.clients.Certificate;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Property;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.Type;
+import io.rotamq.testkit.WillMessage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client over its rate stays connected and loses nothing. The user "stuck" never catches up. */
+@Timeout(120)
+class SlowedClientTest {
+    private static final String DISCONNECT = "e0 00";
+
+    /** Of these, 64 are as much as one connection holds. */
+    private static final String PADDING = " ".repeat(64 * 1024);
+
+    @TempDir static Path directory;
+    @AutoClose private static ConfiguredBroker broker;
+    private static Certificate certificate;
+
+    @BeforeAll
+    static void start() throws Exception {
+        certificate = Certificate.make(directory, "localhost");
+        broker =
+                new ConfiguredBroker(
+                        directory,
+                        """
+                        tls: {enabled: true, certificate: %s, private-key: %s}
+                        websocket.enabled: true
+                        limits.rate.users: [{user: stuck, messages: 1/h}, {user: paho, messages: 80/s}]
+                        """
+                                .formatted(certificate.certificate(), certificate.key()));
+    }
+
+    private static RawClient reader(String filter) {
+        RawClient reader = broker.client(ConnectPacket.v5(""));
+        reader.subscribe(filter, 0);
+        return reader;
+    }
+
+    private static ConnectPacket stuck(String id) {
+        return ConnectPacket.v5(id).credentials("stuck", "x").will(WillMessage.of(id, "will"));
+    }
+
+    private static RawClient open(String listener) throws IOException {
+        return listener.equals("mqtt")
+                ? broker.open()
+                : broker.track(
+                        RawClient.on(
+                                certificate
+                                        .context()
+                                        .getSocketFactory()
+                                        .createSocket("127.0.0.1", broker.port(listener))));
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(String::valueOf).toList();
+    }
+
+    private static List<String> texts(RawClient reader, int count) {
+        return reader.receive(count).stream().map(each -> each.text().strip()).toList();
+    }
+
+    @Test
+    void pahoStaysConnectedOnEveryTransport() throws Exception {
+        List<MqttAsyncClient> clients = new ArrayList<>();
+        List<RawClient> readers = new ArrayList<>();
+        for (String uri :
+                List.of(
+                        "tcp://127.0.0.1:" + broker.port("mqtt"),
+                        "ssl://127.0.0.1:" + broker.port("tls"),
+                        "ws://127.0.0.1:" + broker.port("websocket") + "/mqtt")) {
+            String id = uri.substring(0, uri.indexOf(':'));
+            readers.add(reader(id));
+            MqttConnectOptions options = new MqttConnectOptions();
+            options.setUserName("paho");
+            options.setKeepAliveInterval(2);
+            options.setMaxInflight(1_000);
+            if (id.equals("ssl")) {
+                options.setSocketFactory(certificate.context().getSocketFactory());
+            }
+            MqttAsyncClient client = new MqttAsyncClient(uri, id, new MemoryPersistence());
+            clients.add(client);
+            client.connect(options).waitForCompletion();
+            for (String number : numbers(480)) {
+                client.publish(id, number.getBytes(UTF_8), 0, false);
+            }
+        }
+
+        readers.forEach(reader -> assertThat(texts(reader, 480)).isEqualTo(numbers(480)));
+
+        for (MqttAsyncClient client : clients) {
+            assertThat(client.isConnected()).as(client.getClientId()).isTrue();
+            client.disconnect().waitForCompletion();
+            client.close();
+        }
+    }
+
+    @Test
+    void acknowledgementsOvertakeThePublishesThatWait() {
+        RawClient worker = broker.client(stuck("acknowledges").with(Property.RECEIVE_MAXIMUM, 1));
+        worker.subscribe("work", 2);
+        numbers(5).forEach(n -> worker.send(PublishPacket.of("results", n)));
+        RawClient source = broker.client(ConnectPacket.v5("source"));
+
+        IntStream.range(0, 4).forEach(i -> source.publish("work", String.valueOf(i), 1 + i % 2));
+
+        assertThat(texts(worker, 4)).isEqualTo(numbers(4));
+    }
+
+    @Test
+    void aSettlementTakesEffectAheadOfThePublishesThatWait() {
+        broker.run("streams create jobs --topic jobs/# --partitions 1");
+        broker.run("streams subscribe jobs workers --type key_shared");
+        RawClient worker = broker.client(stuck("settles"));
+        worker.subscribe(
+                SubscribePacket.id(1)
+                        .filter("$share/workers/jobs/#", 1)
+                        .user("settle", "explicit"));
+        numbers(5).forEach(n -> worker.send(PublishPacket.of("results", n)));
+        RawClient source = broker.client(ConnectPacket.v5("source"));
+        numbers(3).forEach(n -> source.publish("jobs/a", n, 1));
+
+        for (String number : numbers(3)) {
+            Received job = worker.receive();
+            assertThat(job.text()).isEqualTo(number);
+            worker.send(PublishPacket.of(job.properties().users().getLast().value(), "done"));
+        }
+    }
+
+    @Test
+    void aFloodIsHeldWithinABoundAndItsClientStillHearsFromTheBroker() throws Exception {
+        String received = "rotamq_transport_bytes_received_total";
+        double before = broker.metric(received);
+        RawClient flooder = broker.client(stuck("flood").keepAlive(1));
+
+        CompletableFuture<Void> flood =
+                CompletableFuture.runAsync(
+                        () ->
+                                numbers(1_000)
+                                        .forEach(
+                                                _ ->
+                                                        flooder.send(
+                                                                PublishPacket.of(
+                                                                        "nobody", PADDING))));
+
+        IntStream.range(0, 3).forEach(_ -> flooder.expect(Type.PINGRESP));
+        assertThat(flood).isNotDone();
+        assertThat(broker.metric(received) - before).isLessThan(5 << 20);
+        flooder.reset();
+    }
+
+    /** The last of 66 large messages, and the DISCONNECT, are still in the socket. */
+    @ParameterizedTest
+    @CsvSource({
+        "mqtt, 5, takeover",
+        "mqtt, 5, reset",
+        "mqtt, 5, kick",
+        "mqtt, 67, takeover",
+        "tls, 67, takeover",
+        "mqtt, 67, reset"
+    })
+    void howeverItsConnectionEndsWhatItSentIsHandled(String listener, int count, String end)
+            throws Exception {
+        String id = listener + count + end;
+        RawClient reader = broker.client(ConnectPacket.v5(""));
+        reader.subscribe(id, 1);
+        RawClient writer = open(listener);
+        writer.connect(stuck(id));
+        writer.send(PublishPacket.of(id, "0").qos(1, 1)).expect(Type.PUBACK);
+        numbers(count).stream()
+                .skip(1)
+                .forEach(
+                        n ->
+                                writer.send(
+                                        PublishPacket.of(id, n + PADDING)
+                                                .qos(1, 1 + Integer.parseInt(n))));
+        writer.send(DISCONNECT);
+        awaitSlowed(id);
+
+        switch (end) {
+            case "takeover" -> broker.client(ConnectPacket.v5(id));
+            case "kick" -> broker.run("clients disconnect " + id);
+            default -> writer.reset();
+        }
+
+        assertThat(texts(reader, count)).isEqualTo(numbers(count));
+        reader.expectNothingFrom(broker.client(ConnectPacket.v5("")));
+    }
+
+    private static void awaitSlowed(String id) {
+        await().until(
+                        () ->
+                                broker.json("clients list --state rate-limited")
+                                        .findValuesAsString("client-id")
+                                        .contains(id));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aConsumerThatLeavesDoesNotLingerAndItsWillComesLast(boolean normally) {
+        String id = "consumer-" + normally;
+        RawClient reader = reader(id);
+        RawClient worker = broker.client(stuck(id));
+        worker.subscribe("anything", 1);
+        numbers(5).forEach(n -> worker.send(PublishPacket.of(id, n)));
+
+        worker.send(normally ? DISCONNECT : "c0 00").finishSending();
+
+        assertThat(texts(reader, 5)).isEqualTo(numbers(5));
+        worker.readUntilClosed(RawClient.PATIENCE);
+        assertThat(reader.deliveriesUntilCanary(broker.client(ConnectPacket.v5(""))))
+                .hasSize(normally ? 0 : 1);
+    }
+
+    @Test
+    void whatABannedClientLeavesIsCountedAndNotDelivered() throws Exception {
+        String drops = "rotamq_messages_dropped_total{reason=\"not_authorized\"}";
+        double before = broker.metric(drops);
+        RawClient banned = broker.client(stuck("banned"));
+        numbers(5).forEach(n -> banned.send(PublishPacket.of("spam", n)));
+        banned.ping();
+
+        broker.run("clients ban client-id banned");
+
+        banned.expectDisconnect(0x87);
+        assertThat(broker.metric(drops)).isEqualTo(before + 3);
+    }
+
+    @Test
+    void aShutdownStoresWhatWaits(@TempDir Path other) throws Exception {
+        try (ConfiguredBroker stopping = new ConfiguredBroker(other, "limits.rate.messages: 1/h")) {
+            stopping.run("streams create kept --topic kept --partitions 1");
+            stopping.run("streams subscribe kept readers --type failover");
+            RawClient writer = stopping.client(ConnectPacket.v5("writer"));
+            IntStream.range(0, 5)
+                    .forEach(
+                            i ->
+                                    writer.send(
+                                            PublishPacket.of("kept", String.valueOf(i))
+                                                    .qos(1, i + 1)));
+            writer.send("c0 00").await(Type.PINGRESP, 0);
+
+            stopping.restart();
+
+            RawClient reader = stopping.client(ConnectPacket.v5("reader"));
+            reader.subscribe("$share/readers/kept", 1);
+            assertThat(texts(reader, 5)).isEqualTo(numbers(5));
+        }
+    }
+}
