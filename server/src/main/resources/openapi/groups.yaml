@@ -244,7 +244,7 @@ components:
         kind:
           type: string
           enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
-                 partitions_unavailable, unmatched_rule, dead_letters_expiring]
+                 partitions_unavailable, unmatched_rule, dead_letters_expiring, moving_backlog]
         text: {type: string}
         fix: {type: string}
     GroupSettings:

@@ -500,4 +500,7 @@ components:
         subscription: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
         stream-created: {type: boolean}
         dry-run: {type: boolean}
+        moving:
+          type: string
+          description: How far the backlog has moved. Repeat the request until this is absent.
         warnings: {type: array, items: {type: string}}

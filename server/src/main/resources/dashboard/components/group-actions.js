@@ -89,14 +89,15 @@ function makeDurableButton(group, page) {
   return actionButton({
     label: "Make durable",
     question: () =>
-      "A stream will store this group's messages, also while no worker runs. Workers stay connected and finish the " +
-      "present backlog first. Every field is optional.",
+      "A stream will store this group's messages, also while no worker runs. Workers stay connected, and the " +
+      "present backlog moves into the stream. Every field is optional.",
     fields: () => optionFields(options, blank),
     async run(values) {
       const body = changedOptions(options, blank, values);
-      await change("POST", "/group/make-durable", { query: groupId(group), body });
+      /** @type {{ moving?: string }} */
+      const { moving } = await change("POST", "/group/make-durable", { query: groupId(group), body });
       page.refresh();
-      return "The group is durable.";
+      return moving ? `${moving}.` : "The group is durable.";
     },
   });
 }

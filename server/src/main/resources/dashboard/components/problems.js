@@ -10,6 +10,7 @@ import { badge, link, name, notice } from "./widgets.js";
  */
 const KINDS = {
   partitions_unavailable: ["Unavailable", "bad"],
+  moving_backlog: ["Moving", "warn"],
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
   stuck_job: ["Stuck job", "bad"],

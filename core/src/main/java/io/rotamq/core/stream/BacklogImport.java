@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Publishes then bypass the group, behind an {@link ImportGate} until nothing is left.
  * </ol>
  *
- * The appender stays, for what a session or a recovered node returns later. Begun on any thread;
- * then owned by the stream's shard.
+ * The group and the appender stay, for what a session or a recovered node returns later. Begun on
+ * any thread; then owned by the stream's shard.
  */
 @Internal
 public final class BacklogImport {
@@ -54,6 +54,8 @@ public final class BacklogImport {
     private final EventLoop loop;
     private final SubscriptionFilter group;
     private final BacklogAppender appender;
+    private final Member placeholder;
+    private final Group live;
     private final Nodes others;
 
     private volatile boolean importing;
@@ -61,7 +63,6 @@ public final class BacklogImport {
     private volatile boolean closed;
     private volatile ImportProgress total = ImportProgress.UNKNOWN;
 
-    private List<Member> formerMembers = List.of();
     private boolean queuing = true;
     private boolean appending;
     private boolean changing;
@@ -91,12 +92,8 @@ public final class BacklogImport {
         this.appender = new BacklogAppender(host, stream, subscription);
         this.importing = subscription.backlog() == Backlog.IMPORTING;
         host.routes().divert(group, appender, importing);
-        BacklogPlaceholder.join(host, group, loop, importing, this::mayGetMessages);
-    }
-
-    /** Members can return what the plain group gave them for as long as they exist. */
-    private boolean mayGetMessages() {
-        return !closed && !(total.isDone() && formerMembers.stream().allMatch(Member::hasLeft));
+        this.placeholder = BacklogPlaceholder.admit(host, group, true);
+        this.live = placeholder.group();
     }
 
     /**
@@ -105,9 +102,7 @@ public final class BacklogImport {
     void start(@Nullable Cutover cutover) {
         loop.execute(
                 () -> {
-                    formerMembers = GroupBinding.localMembers(host, group);
-                    Group live = host.routes().group(group);
-                    if (!importing && gate == null && live != null && live.pending() > 0) {
+                    if (!importing && gate == null && live.pending() > 0) {
                         // A crash has interrupted the last step.
                         gate = new ImportGate(stream, group.toString(), loop);
                     }
@@ -154,6 +149,7 @@ public final class BacklogImport {
         closed = true;
         host.routes().divert(group, null, false);
         appender.close();
+        BacklogPlaceholder.remove(host, placeholder);
     }
 
     /** That of all nodes at the last poll; done only once publishes are released. Any thread. */
@@ -226,14 +222,13 @@ public final class BacklogImport {
         if (now.acknowledged() > total.acknowledged()) {
             deadline = loop.now() + MAX_IDLE_MILLIS;
         }
-        Group live = host.routes().group(group);
         rounds = now.jobs() == 0 ? rounds + 1 : 0;
-        if (rounds >= ROUNDS || loop.now() >= deadline || live == null || !awaitsDeliveries(live)) {
+        if (rounds >= ROUNDS || loop.now() >= deadline || !awaitsDeliveries()) {
             startAppending();
         }
     }
 
-    private static boolean awaitsDeliveries(Group live) {
+    private boolean awaitsDeliveries() {
         return live.hasAffinity() && !live.ordersByKey();
     }
 
@@ -265,8 +260,7 @@ public final class BacklogImport {
     /** This node's progress. Called and answered on the stream's shard. */
     void measure(Callback<ImportProgress> then) {
         boolean open = queuing;
-        Group before = host.routes().group(group);
-        boolean asksMembers = !appending && before != null && awaitsDeliveries(before);
+        boolean asksMembers = !appending && awaitsDeliveries();
         GroupBinding.askBusy(
                 host,
                 asksMembers ? GroupBinding.connectedMembers(host, group) : List.of(),
@@ -278,10 +272,6 @@ public final class BacklogImport {
     }
 
     private ImportProgress onOwnerShard(boolean busy, boolean open) {
-        Group live = host.routes().group(group);
-        if (live == null) {
-            return new ImportProgress(appender.uncommitted(), 0, 0, false, open);
-        }
         return new ImportProgress(
                 (long) live.pending() + appender.uncommitted(),
                 live.blockers() + (busy ? 1 : 0),

@@ -24,36 +24,40 @@ final class BacklogPlaceholder {
     private final Member member;
 
     private BacklogPlaceholder(
-            StreamHost host,
-            SubscriptionFilter group,
-            EventLoop loop,
-            boolean stored,
-            BooleanSupplier draining) {
+            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
         this.host = host;
         this.loop = loop;
         this.draining = draining;
-        this.member =
-                host.routes()
-                        .admit(
-                                group,
-                                new Recipient.Placeholder(null, "", stored),
-                                Grant.of(1, false, false, 0, 0),
-                                KeyFilter.of(List.of()),
-                                added -> added.group().members().admit(added, Roster.ELSEWHERE));
+        this.member = admit(host, group, false);
     }
 
     /**
-     * Joins the group until it has drained, or is no longer durable. Any thread.
+     * Adds a placeholder that stays until it is removed. Any thread.
      *
      * @param stored whether the backlog is stored even if no member has a persistent session
      */
+    static Member admit(StreamHost host, SubscriptionFilter group, boolean stored) {
+        return host.routes()
+                .admit(
+                        group,
+                        new Recipient.Placeholder(null, "", stored),
+                        Grant.of(1, false, false, 0, 0),
+                        KeyFilter.of(List.of()),
+                        added -> added.group().members().admit(added, Roster.ELSEWHERE));
+    }
+
+    static void remove(StreamHost host, Member placeholder) {
+        if (host.routes().leave(placeholder)) {
+            host.groupEnded(placeholder.group());
+        }
+    }
+
+    /**
+     * Joins the group until it has drained, or is no longer durable. Any thread, once it is bound.
+     */
     static void join(
-            StreamHost host,
-            SubscriptionFilter group,
-            EventLoop loop,
-            boolean stored,
-            BooleanSupplier draining) {
-        loop.execute(new BacklogPlaceholder(host, group, loop, stored, draining)::check);
+            StreamHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
+        loop.execute(new BacklogPlaceholder(host, group, loop, draining)::check);
     }
 
     private void check() {
@@ -68,14 +72,13 @@ final class BacklogPlaceholder {
     private void leave() {
         if (isNeeded()) {
             check();
-        } else if (host.routes().leave(member)) {
-            host.groupEnded(member.group());
+        } else {
+            remove(host, member);
         }
     }
 
     private boolean isNeeded() {
-        return (member.group().sink() != null
-                        || host.routes().sources().feeds(member.group().toString()))
+        return host.routes().sources().feeds(member.group().toString())
                 && (draining.getAsBoolean() || member.group().pending() > 0);
     }
 }

@@ -85,22 +85,16 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     /** Once it is bound to a live group: the backlog outlasts the group's members. Any thread. */
     public void keepBacklog() {
         if (finishesBacklog) {
-            BacklogPlaceholder.join(host, filter, loop, false, () -> draining);
+            BacklogPlaceholder.join(host, filter, loop, () -> draining);
         }
     }
 
-    static List<Member> localMembers(StreamHost host, SubscriptionFilter filter) {
+    static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {
         Group found = host.routes().group(filter);
         Roster roster = found == null ? Roster.EMPTY : found.roster();
         return IntStream.range(0, roster.size())
                 .mapToObj(i -> Member.of(roster.member(i)))
-                .filter(member -> member.recipient().isLocal())
-                .toList();
-    }
-
-    static List<Member> connectedMembers(StreamHost host, SubscriptionFilter filter) {
-        return localMembers(host, filter).stream()
-                .filter(member -> member.recipient().isOnline())
+                .filter(member -> member.recipient().isLocal() && member.recipient().isOnline())
                 .toList();
     }
 

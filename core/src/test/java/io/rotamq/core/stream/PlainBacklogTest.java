@@ -64,9 +64,6 @@ class PlainBacklogTest {
         assertThat(next.seen)
                 .extracting(StreamClient.Seen::sequence)
                 .isEqualTo(IntStream.range(0, 15).boxed().toList());
-        next.kill();
-        world.pass(1_000);
-        assertThat(groups(world)).as("the group ends as any other").isEmpty();
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
+import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -82,6 +83,23 @@ final class GroupProblems {
                                     + " filters that match nothing");
         }
         return this;
+    }
+
+    GroupProblems moving(ImportProgress progress) {
+        if (!progress.isDone()) {
+            add(
+                    "moving_backlog",
+                    describe(progress),
+                    "It ends by itself; if it does not, look for a stuck or offline worker, or a"
+                            + " node that is down");
+        }
+        return this;
+    }
+
+    static String describe(ImportProgress progress) {
+        return "Moving the backlog into the stream: "
+                + count(progress.remaining(), "message is left", "messages are left")
+                + (progress.jobs() > 0 ? "; waiting for running jobs, retries or a node" : "");
     }
 
     /** Of the node whose part of the backlog is nearest to its quota. */

@@ -174,6 +174,7 @@ final class GroupReport {
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .progress(view.path("connected").asInt(0))
+                        .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))
                         .expiringDeadLetters(
                                 deadLetters.expiring().contains(group.name().toString()))

@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.TopicName;
@@ -184,7 +185,13 @@ public final class GroupRoutes implements ApiModule {
                 request.hasBody()
                         ? ApiJson.MAPPER.treeToValue(request.body(), Map.class)
                         : Map.of();
-        return StreamViews.of(groups.streams().makeDurable(name.subscription(), options));
+        Map<String, Object> view =
+                StreamViews.of(groups.streams().makeDurable(name.subscription(), options));
+        ImportProgress progress = groups.streams().importProgress(name.subscription());
+        if (!progress.isDone()) {
+            view.put("moving", GroupProblems.describe(progress));
+        }
+        return view;
     }
 
     /**

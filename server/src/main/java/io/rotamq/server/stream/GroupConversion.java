@@ -81,16 +81,15 @@ public final class GroupConversion {
     Outcome plan(Catalog catalog) throws StreamException {
         Optional<StreamDefinition> serving = catalog.serving(group);
         if (serving.isPresent()) {
-            throw StreamException.conflict(
-                    group + " is durable already, in stream " + serving.get().name());
-        }
-        if (settings.get(GroupOption.PAUSED)) {
-            throw StreamException.conflict(
-                    group
-                            + " is paused, so its members cannot finish its backlog; resume it"
-                            + " first");
+            return repeat(serving.get());
         }
         Optional<StreamDefinition> covering = catalog.covering(group.filter());
+        Optional<SubscriptionDefinition> moving = covering.flatMap(StreamDefinition::importing);
+        if (moving.isPresent()) {
+            throw StreamException.conflict(
+                    "the backlog of %s is still moving into this stream; try again after that"
+                            .formatted(moving.get().group()));
+        }
         StreamDefinition stream =
                 covering.isPresent() ? checkExisting(covering.get()) : newStream(catalog);
         Map<String, Object> options =
@@ -102,7 +101,8 @@ public final class GroupConversion {
         options.put("start", covering.isPresent() ? "latest" : "earliest");
         SubscriptionDefinition subscription =
                 StreamOptions.subscription(
-                        options, SubscriptionPatch.normalize(subscriptionOptions, stream));
+                                options, SubscriptionPatch.normalize(subscriptionOptions, stream))
+                        .withPaused(settings.get(GroupOption.PAUSED));
         String disorder = Equivalence.lostOrder(settings.choice(), stream);
         boolean typed =
                 subscriptionOptions.containsKey("type")
@@ -117,6 +117,24 @@ public final class GroupConversion {
                 covering.isEmpty(),
                 dryRun,
                 warnings(stream, subscription, disorder));
+    }
+
+    /** A request that asks for what is in force changes nothing. */
+    private Outcome repeat(StreamDefinition stream) throws StreamException {
+        SubscriptionDefinition existing = stream.subscription(group).orElseThrow();
+        Map<String, Object> inForce = StreamOptions.describe(existing);
+        SubscriptionDefinition asked =
+                StreamOptions.subscription(
+                        inForce, SubscriptionPatch.normalize(subscriptionOptions, stream));
+        if (existing.backlog() == SubscriptionDefinition.Backlog.NONE
+                || !StreamOptions.describe(asked).equals(inForce)) {
+            throw StreamException.conflict(
+                    group
+                            + " is durable already, in stream "
+                            + stream.name()
+                            + "; change it with rotamq groups set");
+        }
+        return new Outcome(checkExisting(stream), existing, false, dryRun, List.of());
     }
 
     private StreamDefinition checkExisting(StreamDefinition stream) throws StreamException {

@@ -2,6 +2,7 @@ package io.rotamq.server.stream;
 
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
@@ -13,16 +14,19 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreamService {
     private static final Logger LOG = LoggerFactory.getLogger(StreamService.class);
+    private static final Duration IMPORT_WAIT = Duration.ofSeconds(3);
+    private static final Duration IMPORT_POLL = Duration.ofMillis(5);
 
     private final Streams streams;
     private final Catalog file;
@@ -69,7 +75,8 @@ public final class StreamService {
 
     /**
      * Makes a plain group a durable subscription with equivalent options, in the stream that covers
-     * its filter or in a new one. Its members stay connected, and finish its backlog first.
+     * its filter or in a new one. Its members stay connected. Waits a few seconds for its backlog
+     * to move; see {@link #importProgress}.
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
@@ -83,8 +90,24 @@ public final class StreamService {
             return plan;
         }
         change(current -> current.with(conversion.plan(current).stream()));
-        LOG.info("Made {} durable in stream {}", group, plan.stream().name());
+        if (before.serving(group).isEmpty()) {
+            LOG.info("Made {} durable in stream {}", group, plan.stream().name());
+        }
+        long deadline = System.nanoTime() + IMPORT_WAIT.toNanos();
+        while (!importProgress(group).isDone() && System.nanoTime() < deadline) {
+            LockSupport.parkNanos(IMPORT_POLL.toNanos());
+        }
         return plan;
+    }
+
+    /** How far the backlog that a group had while it was plain has moved into its stream. */
+    @Internal
+    public ImportProgress importProgress(SubscriptionFilter group) {
+        return streams.catalog()
+                .serving(group)
+                .flatMap(stream -> stream.subscription(group))
+                .map(streams.imports()::progress)
+                .orElse(ImportProgress.DONE);
     }
 
     StreamSearch search(String name, StreamSearch.Query query) throws StreamException {

@@ -3,6 +3,7 @@ package io.rotamq.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Which stream and which options a plain group gets when it becomes durable. */
@@ -69,7 +71,8 @@ class MakeDurableTest {
         assertThat(stream.at("/subscriptions/0/type").asString()).isEqualTo(type);
         assertThat(worker.receive().properties().users())
                 .anyMatch(each -> each.value().equals(name));
-        assertThat(refusal("{}")).contains("durable already");
+        assertThat(api.call("POST", path, "{}").path("stream-created").asBoolean()).isFalse();
+        assertThat(refusal("{'max-attempts':9}")).contains("durable already");
     }
 
     @Test
@@ -139,11 +142,45 @@ class MakeDurableTest {
     }
 
     @Test
-    void aPagedBacklogComesFirstAlsoAfterARestart(@TempDir Path data) {
+    void aPausedGroupStaysPausedAndItsBacklogMoves() {
+        RawClient worker = plain("'max-attempts':1");
+        api.call("POST", "/group/pause?share=" + name, "{}");
+        api.client(name + "-device").publish(name + "/a", "job", 1);
+
+        assertThat(api.call("POST", path, "{}").has("moving")).isFalse();
+
+        assertThat(api.get("/streams/" + name).at("/subscriptions/0/paused").asBoolean()).isTrue();
+        api.call("POST", "/group/resume?share=" + name, "{}");
+        assertThat(worker.receive().text()).isEqualTo("job");
+    }
+
+    @Test
+    void aRunningJobThatHoldsItsKeyIsNamedAsTheCauseOfTheWait() {
+        RawClient worker = plain("'strategy':'key_shared'");
+        RawClient device = api.client(name + "-device");
+        device.publish(name + "/a", "first", 1);
+        device.publish(name + "/a", "second", 1);
+        Received running = worker.delivery();
+
+        assertThat(api.call("POST", path, "{}").path("moving").asString())
+                .contains("1 message is left", "running jobs");
+        assertThat(api.get("/group?share=" + name).path("problems").toString())
+                .contains("moving_backlog");
+
+        worker.acknowledge(running);
+        assertThat(worker.receive().text()).isEqualTo("second");
+        ApiBroker.eventually(
+                () -> assertThat(api.call("POST", path, "{}").has("moving")).isFalse());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key_shared", "sticky", "round_robin_per_group"})
+    void aPagedBacklogComesFirstAlsoAfterARestartWithoutItsSession(
+            String strategy, @TempDir Path data) {
         String[] settings = {
             "storage.enabled=true",
             "node.data=" + data,
-            "sharing.default-strategy=key_shared",
+            "sharing.default-strategy=" + strategy,
             "storage.queues.resident-messages=100"
         };
         try (ApiBroker first = new ApiBroker(settings)) {
@@ -155,7 +192,13 @@ class MakeDurableTest {
                             assertThat(first.get("/group?share=p").at("/disk/messages").asInt())
                                     .isPositive());
 
-            first.call("POST", "/group/make-durable?share=p", "{}");
+            ApiBroker.eventually(
+                    () ->
+                            assertThat(
+                                            first.call("POST", "/group/make-durable?share=p", "{}")
+                                                    .has("moving"))
+                                    .isFalse());
+            first.call("DELETE", "/client?id=w", "");
 
             IntStream.range(400, 420).forEach(i -> device.publish("jobs", "" + i, 1));
             assertThat(first.get("/group?share=p").at("/waiting/messages").asInt()).isEqualTo(420);

@@ -74,6 +74,7 @@ final class ClusterStream {
      *
      * @param blocking opens logs
      * @param registered the nodes in the registry
+     * @param owners the other nodes that may have queued messages: registered, or awaiting adoption
      * @param purged takes the identifier of a deleted stream whose logs are all gone
      */
     record NodeContext(
@@ -82,6 +83,7 @@ final class ClusterStream {
             Consumer<Runnable> blocking,
             Map<Long, ClusterStream> streams,
             Supplier<Set<String>> registered,
+            Supplier<List<String>> owners,
             LongConsumer purged) {}
 
     ClusterStream(StreamDefinition definition, StreamShard home, NodeContext node) {
@@ -153,6 +155,10 @@ final class ClusterStream {
     }
 
     void askImports(long subscription, Callback<List<ImportProgress>> then) {
+        if (!peers.all().stream().map(Peer::node).toList().containsAll(node.owners().get())) {
+            then.done(List.of(ImportProgress.UNKNOWN));
+            return;
+        }
         Encoder question = new Encoder().number(RequestHandler.IMPORT).number(subscription);
         Callback.<Peer, ImportProgress>all(
                 peers.all().stream().filter(peer -> !peer.node().equals(node.name())).toList(),

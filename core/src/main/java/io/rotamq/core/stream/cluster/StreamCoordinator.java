@@ -78,6 +78,10 @@ final class StreamCoordinator implements PeerSessions.Listener {
                                 blocking,
                                 streams,
                                 registry::nodes,
+                                () ->
+                                        cluster.membership().liveOrLost().stream()
+                                                .map(each -> each.name())
+                                                .toList(),
                                 this::purge),
                         this::introduce);
         sessions =

@@ -13,6 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The subcommands of {@code rotamq groups} that act on one group. */
 final class GroupActions {
@@ -112,7 +113,8 @@ final class GroupActions {
             description = {
                 "Serves a plain group from a stream from now on, and creates the stream if it is"
                         + " needed.",
-                "The group keeps its options and its backlog, and its workers stay connected."
+                "The group keeps its options, and its workers stay connected. Waits until its"
+                        + " backlog is in the stream; interrupting or repeating it does no harm."
             })
     static final class MakeDurable extends Action {
         @Mixin private GroupArguments group = new GroupArguments();
@@ -168,7 +170,13 @@ final class GroupActions {
             body.put("retention.max-age", maxAge);
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);
-            post(broker, group.path("/make-durable"));
+            body.values().removeIf(Objects::isNull);
+            String path = group.path("/make-durable");
+            ObjectNode first = (ObjectNode) broker.post(path, body);
+            for (JsonNode last = first; last.has("moving"); last = broker.post(path, Map.of())) {
+                context.printError(last.path("moving").asString());
+            }
+            print(first.without("moving"));
         }
 
         @Override
