@@ -107,7 +107,8 @@ public final class ConnectionOptions {
                 keyPasswordFile == null ? null : firstLine("--key-password-file", keyPasswordFile));
     }
 
-    private byte @Nullable [] passwordBytes() {
+    /** Reads the password file again; throws IllegalArgumentException if it cannot. */
+    public byte @Nullable [] passwordBytes() {
         if (password != null && passwordFile != null) {
             throw new IllegalArgumentException("give either --password or --password-file");
         }

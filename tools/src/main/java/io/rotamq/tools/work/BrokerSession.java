@@ -33,7 +33,10 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
     private static final String KEEP_GROUP = "rotamq-keep-group";
 
-    /** The method of an AUTH that renews the login, and the CONNACK property that offers it. */
+    /**
+     * The method of an AUTH that renews the login, and the property of CONNECT and CONNACK that
+     * agrees on it.
+     */
     private static final String RENEW_LOGIN = "rotamq-renew-login";
 
     private static final int HANDSHAKE_SECONDS = 20;
@@ -132,6 +135,9 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
                         client.keepAliveSeconds());
         if (client.ownId() && settings.isShared()) {
             Packets.properties(connect).add(new UserProperty(KEEP_GROUP, settings.filter()));
+        }
+        if (endpoint.password() != null) {
+            Packets.properties(connect).add(new UserProperty(RENEW_LOGIN, "password"));
         }
         send(connect);
         loop.schedule(

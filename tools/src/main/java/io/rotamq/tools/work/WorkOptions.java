@@ -169,7 +169,7 @@ final class WorkOptions {
                         Objects.requireNonNullElse(sessionExpiry, clientId == null ? "0" : "24h"));
         return new WorkSettings.Client(
                 endpoints,
-                () -> endpoints.getFirst().get().password(),
+                connection::passwordBytes,
                 clientId == null
                         ? "work-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong())
                         : Names.checked("--client-id", clientId, ""),

@@ -8,8 +8,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.rotamq.tools.client.BrokerAddress;
+import io.rotamq.tools.client.ClientTls;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
@@ -23,7 +23,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -289,13 +288,13 @@ public final class HttpHandler implements JobHandler {
 
     private static SslContext tlsContext(@Nullable Path caFile) {
         try {
-            SslContextBuilder builder =
-                    SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
-            return (caFile == null ? builder : builder.trustManager(caFile.toFile())).build();
-        } catch (SSLException | IllegalArgumentException e) {
+            return ClientTls.context(caFile, null);
+        } catch (IOException e) {
             throw new IllegalArgumentException(
                     "cannot read certificates from "
-                            + (caFile == null ? "the JDK" : "--http-ca-file " + caFile),
+                            + (caFile == null ? "the JDK" : "--http-ca-file")
+                            + ": "
+                            + e.getMessage(),
                     e);
         }
     }
