@@ -1,9 +1,22 @@
-// A worker for a durable group: node worker.js mqtt://HOST:PORT '$share/shipping/parcels/#'
+// A worker for a plain or durable group: node worker.js mqtt://HOST:PORT '$share/shipping/parcels/#'
+import { randomBytes } from "node:crypto";
 import mqtt from "mqtt";
 
 const [url, group] = process.argv.slice(2);
-const receiveMaximum = 8; // jobs at once
-const client = mqtt.connect(url, { protocolVersion: 5, resubscribe: false, properties: { receiveMaximum } });
+const temporary = new Set([0x80, 0x88, 0x89, 0x97, 0x9c, 0x9d, 0x9f]); // reason codes that mean "not now"
+const client = mqtt.connect(url, {
+  protocolVersion: 5,
+  clientId: `work-${randomBytes(8).toString("hex")}`,
+  clean: false,
+  resubscribe: false,
+  reconnectOnConnackError: true,
+  queueQoSZero: false, // a result counts only on the connection that got the job
+  properties: {
+    receiveMaximum: 8, // jobs at once
+    // A job ends when this worker says so, and a plain group keeps its backlog until the next worker starts.
+    userProperties: { "rotamq-settle": "explicit", "rotamq-keep-group": group },
+  },
+});
 
 /** @type {(topic: string, payload: Buffer) => Promise<void>} */
 const handle = async (topic, payload) => {
@@ -13,7 +26,8 @@ const handle = async (topic, payload) => {
 client.on("message", async (topic, payload, { properties }) => {
   /** The broker's value is the last of its name. @param {string} name */
   const property = (name) => [properties?.userProperties?.[name] ?? []].flat().at(-1);
-  const settle = (/** @type {string} */ verb) => client.publish(String(property("rotamq-settle")), verb);
+  const settleTopic = property("rotamq-settle"); // a message published at QoS 0 has none
+  const settle = (/** @type {string} */ result) => settleTopic && client.publish(settleTopic, result, () => {});
   const extension = setInterval(settle, Number(property("ack-timeout-ms") ?? 60_000) / 3, "extend");
   try {
     await handle(topic, payload);
@@ -25,11 +39,28 @@ client.on("message", async (topic, payload, { properties }) => {
   clearInterval(extension);
 });
 
-// An error here, such as the refusal of a group that is not durable, ends the process.
-client.on("connect", ({ properties }) => {
-  if (!properties?.userProperties?.["rotamq-settle"]) throw new Error("no explicit settlement at this broker");
-  client.subscribe(group, { qos: 1, properties: { userProperties: { settle: "explicit" } } }, (error, _, suback) => {
-    if (error) throw new Error(suback?.properties?.reasonString ?? error.message);
+/** Running jobs end with the process, and the broker hands them out again. @param {string} reason */
+const giveUp = (reason) => {
+  console.error(reason);
+  process.exit(1);
+};
+
+const subscribe = () =>
+  client.subscribe(group, { qos: 1 }, (error, _, suback) => {
+    const code = Number(suback?.granted[0]);
+    const reason = suback?.properties?.reasonString ?? error?.message ?? `QoS ${code}`;
+    if (!suback || code === 1) return; // without an answer, the next connection subscribes
+    if (!temporary.has(code)) giveUp(`the broker refuses the subscription: ${reason}`);
+    console.error(`${reason}; subscribing again`);
+    setTimeout(() => client.connected && subscribe(), 2000);
   });
+
+client.on("connect", ({ properties }) => {
+  if (properties?.userProperties?.["rotamq-settle-groups"] !== "all") giveUp("no explicit settlement at this broker");
+  subscribe();
 });
-client.on("error", (error) => console.error(error.message));
+client.on("error", (error) => {
+  const refused = error instanceof mqtt.ErrorWithReasonCode && !temporary.has(error.code);
+  (refused ? giveUp : console.error)(error.message);
+});
+process.on("beforeExit", () => giveUp("the connection has ended"));

@@ -21,6 +21,7 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.BadConnectException;
 import io.rotamq.mqtt.Connack;
@@ -290,6 +291,8 @@ public final class ConnectHandler {
                         aliases,
                         requested.requestProblemInformation());
         sessions.connected(opened.entry(), expiry, connect.will());
+        AckHandler.settleExplicitly(
+                opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());
         client.attach(connect, opened.entry(), login.identity());
         Connack connack = policy.connack(connect, opened);
         if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {

@@ -15,6 +15,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -23,8 +24,14 @@ import org.jspecify.annotations.Nullable;
 /** Checks a CONNECT against the settings, and derives the values that the CONNACK announces. */
 final class ConnectPolicy {
 
-    private static final Details FEATURES =
-            new Details(null, List.of(new UserProperty(ConnectionJobs.PROPERTY, "explicit")));
+    /** In CONNACK, offers explicit settlement; in CONNECT, asks for it on all groups. */
+    private static final UserProperty EXPLICIT =
+            new UserProperty(ConnectionJobs.PROPERTY, "explicit");
+
+    /** In CONNACK, grants that request. */
+    private static final UserProperty ALL_GROUPS = new UserProperty("rotamq-settle-groups", "all");
+
+    private static final Details FEATURES = new Details(null, List.of(EXPLICIT));
 
     /** Bytes of a successful MQTT 5 CONNACK with only the properties that are always sent. */
     private static final int SMALLEST_CONNACK = 16;
@@ -149,7 +156,7 @@ final class ConnectPolicy {
                         .receiveMaximum(protocol.receiveMaximum())
                         .maximumPacketSize(protocol.maximumPacketSize())
                         .topicAliasMaximum(protocol.topicAliasMaximum())
-                        .details(settles.getAsBoolean() ? FEATURES : Details.NONE);
+                        .details(features(connect));
         Session session = opened.entry().session();
         if (connect.clientId().isEmpty()) {
             properties.assignedClientId(session.clientId());
@@ -167,6 +174,23 @@ final class ConnectPolicy {
             properties.responseInformation(response.replace("%c", session.clientId()));
         }
         return new Connack(opened.present(), ReasonCode.SUCCESS, properties.build());
+    }
+
+    /** Whether the connection settles explicitly on every group, plain or durable. */
+    boolean settlesAll(Connect connect) {
+        return connect.properties().userProperties().contains(EXPLICIT) && settles.getAsBoolean();
+    }
+
+    private Details features(Connect connect) {
+        Details always = settles.getAsBoolean() ? FEATURES : Details.NONE;
+        if (connect.properties().userProperties().isEmpty()) {
+            return always;
+        }
+        List<UserProperty> features = new ArrayList<>(always.userProperties());
+        if (settlesAll(connect)) {
+            features.add(ALL_GROUPS);
+        }
+        return new Details(null, features);
     }
 
     private void announceLimits(

@@ -356,7 +356,10 @@ public final class SubscribeHandler {
             return new Refused(
                     ReasonCode.QUOTA_EXCEEDED, "no more than " + maximum + " subscriptions");
         }
-        if (session.isDurable() && !loop.storage().canStore()) {
+        // A consumer that subscribes again at every connect must be able to empty the disk.
+        if (session.subscription(filter) == null
+                && session.isDurable()
+                && !loop.storage().canStore()) {
             return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
         }
         ClientAccess.Refusal refusal = peer.access.refusal(filter, request.qos(), session);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.formats.Numbers;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
 import java.time.Duration;
 import java.util.Locale;
@@ -12,7 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker publishes to the settle topic of a job, or says in a negative PUBACK. */
-sealed interface Settlement {
+@Internal
+public sealed interface Settlement {
 
     long MAX_MILLIS = 24 * 3_600_000L;
 

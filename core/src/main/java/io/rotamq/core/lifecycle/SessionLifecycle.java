@@ -8,6 +8,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ShardPresence;
+import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.ReasonCode;
@@ -181,6 +182,10 @@ public final class SessionLifecycle {
                             ReasonCode.SESSION_TAKEN_OVER,
                             entry.session().identity(),
                             "the same client identifier connected " + where);
+            if (Member.isReplaceable(entry.clientId())) {
+                // Only the same process has this identifier, so no job has killed it.
+                AckHandler.returnWithoutCost(entry.session());
+            }
             entry.client.takenOver();
         }
     }

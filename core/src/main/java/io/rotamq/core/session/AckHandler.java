@@ -21,6 +21,10 @@ public final class AckHandler {
 
     public static void puback(
             Session session, int packetId, ReasonCode reasonCode, Details details) {
+        ExplicitDeliveries explicit = session.outbox.sender.explicit;
+        if (explicit != null && explicit.acknowledged(packetId, reasonCode)) {
+            return;
+        }
         InflightDelivery finished = SessionCommands.puback(session.state(), packetId);
         if (finished == null) {
             unmatched(session, "PUBACK", packetId);
@@ -75,6 +79,15 @@ public final class AckHandler {
         if (outbox.jobs != null) {
             outbox.jobs.spareAll();
         }
+    }
+
+    /**
+     * Sets whether the connection that is about to be attached settles the jobs of all its groups
+     * explicitly, plain ones too.
+     */
+    public static void settleExplicitly(Session session, boolean all, long wallMillis) {
+        long token = wallMillis << Short.SIZE ^ session.window().epoch();
+        session.outbox.sender.explicit = all ? new ExplicitDeliveries(session, token) : null;
     }
 
     /** The client wants to know the attempt of each delivery from a plain group. */

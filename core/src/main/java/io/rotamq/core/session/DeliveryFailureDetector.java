@@ -74,7 +74,9 @@ final class DeliveryFailureDetector {
         if (oldest != timed || ahead < aheadBefore) {
             timed = oldest;
             timedSince = now;
-        } else if (oldest != null && now - timedSince >= ackTimeout(oldest)) {
+        } else if (oldest != null
+                && now - timedSince >= ackTimeout(oldest)
+                && !isExtended(oldest)) {
             timedOut = true;
             port.meter().count(Counter.ACK_TIMEOUTS);
             port.disconnect(
@@ -86,6 +88,11 @@ final class DeliveryFailureDetector {
                             + subscription(oldest));
         }
         return session.isOnline() && hasSharedInFlight();
+    }
+
+    private boolean isExtended(InflightDelivery delivery) {
+        ExplicitDeliveries explicit = session.outbox.sender.explicit;
+        return explicit != null && explicit.isExtended(delivery);
     }
 
     private static long ackTimeout(InflightDelivery delivery) {

@@ -57,6 +57,9 @@ final class DeliverySender {
     /** Null until a delivery on the current connection needs it. */
     private @Nullable FailedDeliveries failed;
 
+    /** Null unless the current connection settles all its jobs explicitly. */
+    @Nullable ExplicitDeliveries explicit;
+
     DeliverySender(Session session, SessionPort port, SessionState state, SendQuota quota) {
         this.session = session;
         this.port = port;
@@ -74,11 +77,15 @@ final class DeliverySender {
     void attach(Connection to) {
         awaitingCommit = new ArrayDeque<>(0);
         connection = to;
+        if (explicit != null) {
+            numberAttempts();
+        }
         traceConnection(TraceEvent.Step.CONNECT);
     }
 
     void detach() {
         connection = null;
+        explicit = null;
         awaitingCommit = OFFLINE;
         traceConnection(TraceEvent.Step.DISCONNECT);
     }
@@ -391,8 +398,11 @@ final class DeliverySender {
             state.trace(message, delivery.grant, delivery.member)
                     .sent(delivery.packetId, dup, delivery.retain());
         }
+        Member member = delivery.member;
         to.publish(
-                publish,
+                explicit == null || member == null
+                        ? publish
+                        : explicit.register(to, delivery, member, publish),
                 delivery.packetId,
                 delivery.qos,
                 dup,

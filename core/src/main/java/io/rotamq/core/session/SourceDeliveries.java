@@ -117,6 +117,10 @@ public final class SourceDeliveries {
 
     /** Applies what the client has published to a settle topic; null if it took effect. */
     public static ConnectionJobs.@Nullable Refusal settle(Session session, Publish publish) {
+        ExplicitDeliveries plain = session.outbox.sender.explicit;
+        if (plain != null && plain.isUnsettled(publish.topic())) {
+            return plain.settle(publish.topic(), publish.payload());
+        }
         ConnectionJobs jobs = session.outbox.jobs;
         return jobs == null
                 ? ConnectionJobs.NO_SUCH_JOB

@@ -52,7 +52,9 @@ public final class SubscriptionEditor {
                                 options.retainAsPublished(),
                                 identifier,
                                 routes.nextGeneration())
-                        .withExplicitSettlement(explicitSettlement);
+                        .withExplicitSettlement(
+                                explicitSettlement
+                                        || filter.isShared() && outbox.sender.explicit != null);
         if (!filter.isShared()) {
             return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
         }

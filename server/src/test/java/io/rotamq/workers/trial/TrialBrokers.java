@@ -105,6 +105,14 @@ public final class TrialBrokers implements AutoCloseable {
         return group(name).required("lag").asLong();
     }
 
+    /** A group's members on all nodes, offline ones included; 0 if there is no such group. */
+    int members(String filter) {
+        Cli group = Cli.run("groups", "show", filter, "--json", "--admin", admins.getFirst().url());
+        return group.status() == 0
+                ? JsonMapper.shared().readTree(group.out()).required("members").size()
+                : 0;
+    }
+
     /** The nodes in the order in which a worker is given them: the survivors take turns. */
     List<Integer> ports(int worker) {
         List<Integer> ports = new ArrayList<>(survivors.stream().map(TestBroker::port).toList());

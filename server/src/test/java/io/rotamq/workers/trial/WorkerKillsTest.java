@@ -46,6 +46,12 @@ class WorkerKillsTest {
                 .assertNothingLostOrReordered();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "NODE", "RUNNER_HTTP"})
+    void aPlainGroupLosesNothingWhenItsOnlyWorkerIsKilled(ShippedWorker worker) throws IOException {
+        ReplacementTrial.run(brokers, worker, directory, () -> {});
+    }
+
     @Tag("full")
     @ParameterizedTest
     @EnumSource

@@ -15,7 +15,7 @@ public interface WorkerProgram {
      * What one worker is told.
      *
      * @param ports brokers on 127.0.0.1, of which the first stays up
-     * @param filter a durable group of type key_shared
+     * @param filter the group
      * @param endpoint this worker's own URL
      * @param directory shared by all workers of a trial
      */
