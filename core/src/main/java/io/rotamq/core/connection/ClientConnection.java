@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
+import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.connection.InboundQueue.Finish;
@@ -204,16 +205,27 @@ public final class ClientConnection implements AttachedClient {
         state = opened;
         packets = connections.packetHandler(this, opened);
         inbound.attach(packets, opened);
-        AccessToken token = opened.identity.token();
-        if (token != null) {
-            timer.startTokenExpiry(
-                    token.expiresAt(),
-                    () -> disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the token has expired"));
-        } else if (opened.identity.grant().expiresAt() > 0) {
-            timer.startTokenExpiry(
-                    opened.identity.grant().expiresAt(),
-                    () -> disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, "the login has expired"));
+        startExpiry(identity);
+    }
+
+    /** The connection ends with the first of its credentials. */
+    private void startExpiry(Identity identity) {
+        AccessToken token = identity.token();
+        long login = token != null ? token.expiresAt() : identity.grant().expiresAt();
+        long until = token != null || login > 0 ? login : Long.MAX_VALUE;
+        PeerCertificate certificate = identity.connection().certificate();
+        long certified =
+                certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
+        if (Math.min(until, certified) == Long.MAX_VALUE) {
+            return;
         }
+        String credential = certified < until ? "certificate" : token != null ? "token" : "login";
+        timer.startTokenExpiry(
+                Math.min(until, certified),
+                () ->
+                        disconnect(
+                                ReasonCode.MAXIMUM_CONNECT_TIME,
+                                "the " + credential + " has expired"));
     }
 
     /** Publishes the {@code connected} event; packets are held back until {@link #accept}. */

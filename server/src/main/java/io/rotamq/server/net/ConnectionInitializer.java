@@ -3,7 +3,6 @@ package io.rotamq.server.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +42,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         }
         TlsContexts contexts = tls;
         if (contexts != null) {
-            SslContext context = contexts.current();
-            if (context.attributes().hasAttr(PeerCertificates.AUTHORITIES)) {
-                channel.attr(PeerCertificates.AUTHORITIES)
-                        .set(context.attributes().attr(PeerCertificates.AUTHORITIES).get());
-            }
-            SslHandler handler = context.newHandler(channel.alloc());
+            channel.attr(PeerCertificates.AUTHORITIES).set(contexts.authorities());
+            SslHandler handler = contexts.current().newHandler(channel.alloc());
             handler.setHandshakeTimeoutMillis(0); // the time-out of CONNECT covers it
             pipeline.addLast(handler);
         }

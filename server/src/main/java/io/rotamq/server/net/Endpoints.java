@@ -53,6 +53,9 @@ public final class Endpoints {
             List<Endpoint> wanted, @Nullable TlsFiles tls, TransportLimits limits, EventLoops loops)
             throws IOException {
         TlsContexts contexts = tls == null ? null : TlsContexts.load(tls, loops.counters());
+        if (contexts != null) {
+            contexts.onTrustChange(loops::reauthorize);
+        }
         Endpoints endpoints = new Endpoints(loops, limits, contexts);
         try {
             for (Endpoint endpoint : wanted) {

@@ -44,6 +44,8 @@ public final class EventLoops implements Waker {
     private ConnectPrecheck precheck = ConnectPrecheck.NONE;
 
     /** Whether a connection is paused by congestion; written by all loops. */
+    private volatile Runnable reauthorize = () -> {};
+
     private volatile boolean pausedReaders;
 
     private EventLoops(int count, Transport transport) {
@@ -71,6 +73,7 @@ public final class EventLoops implements Waker {
 
     /** Assigns the shards and starts the timers. Call it before binding listeners. */
     public void start(Node node, ConnectPrecheck connectPrecheck) {
+        reauthorize = node::reauthorize;
         precheck = connectPrecheck;
         List<ShardLoop> made = new ArrayList<>();
         Map<EventExecutor, ShardLoop> index = new HashMap<>();
@@ -169,6 +172,11 @@ public final class EventLoops implements Waker {
 
     IoEventLoopGroup group() {
         return group;
+    }
+
+    /** Has the shards check the credentials of their clients again. */
+    void reauthorize() {
+        reauthorize.run();
     }
 
     ShardLoop loop(int shard) {

@@ -64,9 +64,7 @@ final class TlsContexts {
     }
 
     SslContext current() {
-        SslContext context = current;
-        context.attributes().attr(PeerCertificates.AUTHORITIES).set(authorities);
-        return context;
+        return current;
     }
 
     ClientAuthorities authorities() {

@@ -1,6 +1,7 @@
 package io.rotamq.server.security;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
@@ -8,6 +9,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -16,6 +18,7 @@ import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -177,7 +180,23 @@ public final class ReloadableSecurity
     @Override
     public Result.@Nullable Refused restriction(Identity client) {
         Result.Refused banned = bans.apply(client);
-        return banned != null ? banned : current.security().authenticator().restriction(client);
+        Result.Refused refusal = banned != null ? banned : certificateRefusal(client);
+        return refusal != null ? refusal : current.security().authenticator().restriction(client);
+    }
+
+    /** A resumed TLS session has not had its certificate checked again. */
+    private static Result.@Nullable Refused certificateRefusal(Identity client) {
+        PeerCertificate certificate = client.connection().certificate();
+        long until = certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
+        if (until > System.currentTimeMillis()) {
+            return null;
+        }
+        return new Result.Refused(
+                ReasonCode.NOT_AUTHORIZED,
+                until == 0
+                        ? "the certificate's issuer is no longer in tls.client-ca"
+                        : "the certificate or its issuer expired at "
+                                + Instant.ofEpochMilli(until));
     }
 
     @Override
