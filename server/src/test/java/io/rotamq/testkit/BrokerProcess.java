@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -25,11 +26,9 @@ public final class BrokerProcess implements AutoCloseable {
     private static final List<String> DEFAULTS =
             List.of(
                     "node.shards=2",
-                    "cluster.bootstrap-wait=0s",
                     "mqtt.port=0",
                     "websocket.enabled=false",
                     "admin.enabled=false",
-                    "admin.port=0",
                     "log.level=warn",
                     "storage.reserve=0");
 
@@ -91,7 +90,21 @@ public final class BrokerProcess implements AutoCloseable {
                         "start",
                         "--data",
                         data,
-                        BrokerLauncher.settings(Commands.of(DEFAULTS, List.of(settings)))));
+                        BrokerLauncher.settings(
+                                Commands.of(defaults(List.of(settings)), List.of(settings)))));
+    }
+
+    /** Leaves out those that would have no effect, and so draw a warning. */
+    private static List<String> defaults(List<String> settings) {
+        boolean fromFile = settings.stream().anyMatch(each -> each.startsWith("--config"));
+        List<String> defaults = new ArrayList<>(DEFAULTS);
+        if (fromFile || settings.stream().anyMatch(each -> each.contains("cluster."))) {
+            defaults.add("cluster.bootstrap-wait=0s");
+        }
+        if (settings.stream().anyMatch(each -> each.contains("admin.enabled"))) {
+            defaults.add("admin.port=0");
+        }
+        return defaults;
     }
 
     private static Child spawn(ProcessBuilder builder) throws IOException {
@@ -109,7 +122,7 @@ public final class BrokerProcess implements AutoCloseable {
         return port("websocket");
     }
 
-    private int port(String endpoint) {
+    public int port(String endpoint) {
         assertThat(listeners).containsKey(endpoint);
         return listeners.get(endpoint).getPort();
     }

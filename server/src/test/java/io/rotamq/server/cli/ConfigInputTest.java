@@ -176,7 +176,7 @@ class ConfigInputTest {
                     security.acl: [{topic: bu\u0308ro}]   | has decomposed accents
                     node.data: ~/data                     | ~ is not expanded
                     node.data: $HOME/data                 | environment variables are not expanded
-                    cluster.etcd.password: ${SECRET}      | set ROTAMQ_CLUSTER_ETCD_PASSWORD instead
+                    security.jwt.secret: ${SECRET}${SECRET}${SECRET}${SECRET} | set ROTAMQ_SECURITY_JWT_SECRET instead
                     admin.host: 0.0.0.0                   | anyone who reaches it can publish
                     """)
     void aValueThatProbablyMeansSomethingElseGetsAWarning(String typed, String cause)
@@ -241,7 +241,8 @@ class ConfigInputTest {
     }
 
     private static List<String> values(Cli shown) {
-        assertThat(shown.err()).isEmpty();
+        // A fragment need not switch on the feature that it configures.
+        assertThat(shown.err().lines().filter(line -> !line.contains("has no effect"))).isEmpty();
         return shown.out()
                 .lines()
                 .map(line -> line.substring(0, line.lastIndexOf(" # ")).strip())

@@ -52,11 +52,14 @@ class ReloaderTest {
 
     @Test
     void settingsThatNeedARestartKeepTheirValueWithAWarning() throws Exception {
+        String cluster = "cluster: {enabled: true, node: n, etcd.user: u}, ";
         ConfigurationSource source =
                 source(
-                        "{mqtt.max-qos: 1, cluster.etcd.password: a, limits.memory: 1G, log.level:"
-                                + " error}");
-        write("{cluster.etcd.password: b, limits.memory: 1024MiB}");
+                        "{"
+                                + cluster
+                                + "mqtt.max-qos: 1, cluster.etcd.password: a, limits.memory: 1G,"
+                                + " log.level: error}");
+        write("{" + cluster + "cluster.etcd.password: b, limits.memory: 1024MiB}");
 
         LoadedConfiguration loaded = source.reload();
 

@@ -46,6 +46,7 @@ public final class Lint {
         for (Setting<?> setting : Settings.ALL) {
             lint.literalText(setting);
         }
+        CaveatCheck.check(values, Settings.ALL);
         lint.zeroLimits();
         lint.rules();
         lint.deadLetters(configuration);

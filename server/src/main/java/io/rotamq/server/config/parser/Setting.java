@@ -1,5 +1,6 @@
 package io.rotamq.server.config.parser;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +16,21 @@ public record Setting<T>(
         ValueType<T> type,
         String defaultText,
         @Nullable Setting<T> fallback,
-        String doc) {
+        String doc,
+        List<Caveat> caveats) {
 
     public static <T> Setting<T> of(String key, ValueType<T> type, String defaultText, String doc) {
-        return new Setting<>(key, type, defaultText, null, doc);
+        return new Setting<>(key, type, defaultText, null, doc, List.of());
     }
 
     /** A setting that defaults to the value of another one. */
     public static <T> Setting<T> withFallback(Setting<T> fallback, String key, String doc) {
-        return new Setting<>(key, fallback.type(), "", fallback, doc);
+        return new Setting<>(key, fallback.type(), "", fallback, doc, List.of());
+    }
+
+    /** Ends a declaration: the result is another setting than this one. */
+    public Setting<T> with(Caveat... caveats) {
+        return new Setting<>(key, type, defaultText, fallback, doc, List.of(caveats));
     }
 
     /** The name of the environment variable that sets it: {@code ROTAMQ_MQTT_PORT}. */

@@ -56,6 +56,11 @@ public final class Values {
             T typed = (T) value.value();
             return typed;
         }
+        return fallbackOf(setting);
+    }
+
+    /** The value that the setting would have if it were not set. */
+    public <T> T fallbackOf(Setting<T> setting) {
         Setting<T> fallback = setting.fallback();
         return fallback == null ? defaultOf(setting) : get(fallback);
     }

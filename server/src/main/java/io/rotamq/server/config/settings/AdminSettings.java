@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
@@ -13,7 +14,8 @@ import java.util.Optional;
 /** The settings of the admin HTTP port. */
 public final class AdminSettings {
     static final Setting<Boolean> ENABLED =
-            Setting.of("admin.enabled", ValueTypes.flag(), "true", "Serve the admin port.");
+            Setting.of("admin.enabled", ValueTypes.flag(), "true", "Serve the admin port.")
+                    .with(Caveat.enables("admin."));
     public static final Setting<String> HOST =
             Setting.of(
                     "admin.host",
@@ -33,11 +35,12 @@ public final class AdminSettings {
                             + " needs a token. Changes to the file apply to the next request.");
     public static final Setting<Boolean> TLS =
             Setting.of(
-                    "admin.tls.enabled",
-                    ValueTypes.flag(),
-                    "false",
-                    "Serve HTTPS instead of HTTP. `tls.versions`, `tls.ciphers` and"
-                            + " `tls.reload-interval` apply.");
+                            "admin.tls.enabled",
+                            ValueTypes.flag(),
+                            "false",
+                            "Serve HTTPS instead of HTTP. `tls.versions`, `tls.ciphers` and"
+                                    + " `tls.reload-interval` apply.")
+                    .with(Caveat.enables("admin.tls."));
     public static final Setting<Optional<Path>> CERTIFICATE =
             Setting.withFallback(
                     TlsSettings.CERTIFICATE,
@@ -85,9 +88,6 @@ public final class AdminSettings {
                         shared.versions(),
                         shared.ciphers(),
                         shared.reloadInterval());
-        if (values.isSet(CERTIFICATE) && !values.isSet(TLS)) {
-            values.warn(CERTIFICATE, "has no effect without admin.tls.enabled: true");
-        }
         return new AdminAccess(values.get(TOKENS_FILE).orElse(null), values.get(TLS) ? tls : null);
     }
 }

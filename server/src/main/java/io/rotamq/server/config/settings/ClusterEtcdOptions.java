@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Setting;
@@ -28,11 +29,12 @@ final class ClusterEtcdOptions {
                     "The user name, if etcd requires authentication.");
     static final Setting<String> PASSWORD =
             Setting.of(
-                    "cluster.etcd.password",
-                    ValueTypes.secret(),
-                    "",
-                    "The password of that user. Never shown. Prefer the environment to the command"
-                            + " line.");
+                            "cluster.etcd.password",
+                            ValueTypes.secret(),
+                            "",
+                            "The password of that user. Never shown. Prefer the environment to the"
+                                    + " command line.")
+                    .with(Caveat.needs("cluster.etcd.user"));
     static final Setting<Optional<Path>> CA =
             Setting.of(
                     "cluster.etcd.ca",
@@ -54,10 +56,11 @@ final class ClusterEtcdOptions {
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<String> KEY_PASSWORD =
             Setting.of(
-                    "cluster.etcd.private-key-password",
-                    ValueTypes.secret(),
-                    "",
-                    "The password of an encrypted key. Never shown.");
+                            "cluster.etcd.private-key-password",
+                            ValueTypes.secret(),
+                            "",
+                            "The password of an encrypted key. Never shown.")
+                    .with(Caveat.needs("cluster.etcd.private-key"));
     static final Setting<Duration> LEASE_TTL =
             Setting.of(
                     "cluster.etcd.lease-ttl",

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Setting;
@@ -55,10 +56,11 @@ final class ClusterLinkOptions {
                     "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
     static final Setting<String> KEY_PASSWORD =
             Setting.of(
-                    "cluster.link.private-key-password",
-                    ValueTypes.secret(),
-                    "",
-                    "The password of an encrypted key. Never shown.");
+                            "cluster.link.private-key-password",
+                            ValueTypes.secret(),
+                            "",
+                            "The password of an encrypted key. Never shown.")
+                    .with(Caveat.needs("cluster.link.private-key"));
     static final Setting<Long> QUEUE =
             Setting.of(
                     "cluster.link.queue",

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
@@ -127,10 +128,11 @@ public record ClusterSettings(
 
     static final Setting<Boolean> ENABLED =
             Setting.of(
-                    "cluster.enabled",
-                    ValueTypes.flag(),
-                    "false",
-                    "Whether this node joins a cluster through etcd.");
+                            "cluster.enabled",
+                            ValueTypes.flag(),
+                            "false",
+                            "Whether this node joins a cluster through etcd.")
+                    .with(Caveat.enables("cluster."));
     static final Setting<String> NODE_NAME =
             Setting.of(
                     "cluster.node",
@@ -160,11 +162,12 @@ public record ClusterSettings(
                             + " this node remains responsible for the message.");
     static final Setting<Duration> PEER_WAIT =
             timeout(
-                    "cluster.peer-wait",
-                    "30s",
-                    "How long messages are queued for the plain subscribers of an unreachable node,"
-                        + " and how long a group keeps its backlog for a lost node's members after"
-                        + " their sessions have ended.");
+                            "cluster.peer-wait",
+                            "30s",
+                            "How long messages are queued for the plain subscribers of an"
+                                + " unreachable node, and how long a group keeps its backlog for a"
+                                + " lost node's members after their sessions have ended.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> AGREEMENT_WAIT =
             timeout(
                     "cluster.agreement-wait",

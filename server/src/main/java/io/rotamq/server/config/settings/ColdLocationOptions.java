@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
@@ -32,18 +33,20 @@ final class ColdLocationOptions {
 
     static final Setting<Optional<Path>> DIRECTORY =
             Setting.of(
-                    "storage.cold.directory",
-                    new OptionalDirectory(),
-                    "",
-                    "Enables the [cold tier](../operations/cold-tier.md) of streams in this"
-                            + " directory.");
+                            "storage.cold.directory",
+                            new OptionalDirectory(),
+                            "",
+                            "Enables the [cold tier](../operations/cold-tier.md) of streams in this"
+                                    + " directory.")
+                    .with(Caveat.enables("storage.cold."));
     static final Setting<String> BUCKET =
             Setting.of(
-                    "storage.cold.s3.bucket",
-                    ValueTypes.text(),
-                    "",
-                    "Enables the cold tier in this existing bucket: `NAME`, `NAME/PREFIX` or"
-                            + " `s3://NAME/PREFIX`.");
+                            "storage.cold.s3.bucket",
+                            ValueTypes.text(),
+                            "",
+                            "Enables the cold tier in this existing bucket: `NAME`, `NAME/PREFIX`"
+                                    + " or `s3://NAME/PREFIX`.")
+                    .with(Caveat.enables("storage.cold."), Caveat.enables("storage.cold.s3."));
     static final Setting<String> ENDPOINT =
             Setting.of(
                     "storage.cold.s3.endpoint",

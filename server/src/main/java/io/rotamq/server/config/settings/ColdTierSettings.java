@@ -4,6 +4,7 @@ import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.KIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -51,25 +52,28 @@ public record ColdTierSettings(
                     "The size of an object. An upload needs twice as much heap.");
     static final Setting<Long> LOCAL_SIZE =
             Setting.of(
-                    "storage.cold.local-size",
-                    NumericTypes.size(0, 16_384 * GIB),
-                    "256MiB",
-                    "How much of each partition stays local. Full segments beyond it are"
-                            + " offloaded.");
+                            "storage.cold.local-size",
+                            NumericTypes.size(0, 16_384 * GIB),
+                            "256MiB",
+                            "How much of each partition stays local. Full segments beyond it are"
+                                    + " offloaded.")
+                    .with(Caveat.BARE_BYTES);
     static final Setting<Duration> LOCAL_AGE =
             Setting.of(
-                    "storage.cold.local-age",
-                    NumericTypes.duration(Duration.ofSeconds(1), TEN_YEARS),
-                    "1d",
-                    "When a partition's oldest local message is this old, a segment is offloaded,"
-                            + " full or not.");
+                            "storage.cold.local-age",
+                            NumericTypes.duration(Duration.ofSeconds(1), TEN_YEARS),
+                            "1d",
+                            "When a partition's oldest local message is this old, a segment is"
+                                    + " offloaded, full or not.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> DELETE_DELAY =
             Setting.of(
-                    "storage.cold.delete-delay",
-                    NumericTypes.duration(Duration.ZERO, TEN_YEARS),
-                    "0s",
-                    "How long an object is kept after retention or the deletion of its stream."
-                            + " Backups up to this age stay complete.");
+                            "storage.cold.delete-delay",
+                            NumericTypes.duration(Duration.ZERO, TEN_YEARS),
+                            "0s",
+                            "How long an object is kept after retention or the deletion of its"
+                                    + " stream. Backups up to this age stay complete.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<Long> CACHE =
             Setting.of(
                     "storage.cold.cache",

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
@@ -84,10 +85,11 @@ public record HttpSettings(
             return new HookKeys(
                     key,
                     Setting.of(
-                            key + ".url",
-                            new TemplateType("an HTTP or HTTPS URL", false),
-                            "",
-                            purpose + " Path and query may have placeholders."),
+                                    key + ".url",
+                                    new TemplateType("an HTTP or HTTPS URL", false),
+                                    "",
+                                    purpose + " Path and query may have placeholders.")
+                            .with(Caveat.enables(key + ".")),
                     Setting.of(
                             key + ".method",
                             ValueTypes.choice(Method.class),
@@ -114,10 +116,6 @@ public record HttpSettings(
         @Nullable Hook read(Values values) {
             String address = values.get(url).text();
             if (address.isEmpty()) {
-                all().skip(1)
-                        .filter(values::isSet)
-                        .findFirst()
-                        .ifPresent(set -> values.warn(set, "has no effect without " + url.key()));
                 return null;
             }
             return new Hook(
@@ -137,19 +135,26 @@ public record HttpSettings(
             HookKeys.of(
                     "security.http.authorize",
                     "Enables [authorization over HTTP](../operations/hooks.md#authorization).");
+    private static final Caveat CALLS =
+            Caveat.needs(
+                    "security.http.login.url",
+                    "security.http.authorize.url",
+                    "security.jwt.jwks-url");
     private static final Setting<Duration> TIMEOUT =
             Setting.of(
-                    "security.http.timeout",
-                    NumericTypes.duration(Duration.ofMillis(10), Duration.ofMinutes(1)),
-                    "4s",
-                    "How long a call to a hook or the JWKS URL may take, and how long it may wait"
-                            + " for its turn.");
+                            "security.http.timeout",
+                            NumericTypes.duration(Duration.ofMillis(10), Duration.ofMinutes(1)),
+                            "4s",
+                            "How long a call to a hook or the JWKS URL may take, and how long it"
+                                    + " may wait for its turn.")
+                    .with(CALLS);
     private static final Setting<Integer> MAX_CONCURRENT =
             Setting.of(
-                    "security.http.max-concurrent",
-                    NumericTypes.integer(1, 10_000),
-                    "256",
-                    "The maximum number of calls in progress to each hook.");
+                            "security.http.max-concurrent",
+                            NumericTypes.integer(1, 10_000),
+                            "256",
+                            "The maximum number of calls in progress to each hook.")
+                    .with(Caveat.needs("security.http.login.url", "security.http.authorize.url"));
     private static final Setting<Duration> CACHE =
             Setting.of(
                     "security.http.authorize.cache",
@@ -159,11 +164,12 @@ public record HttpSettings(
                             + " time.");
     private static final Setting<Optional<Path>> CA =
             Setting.of(
-                    "security.http.ca",
-                    ValueTypes.file(),
-                    "",
-                    "The PEM file with the CA certificates that verify the hooks and the JWKS URL."
-                            + " Empty: those of the Java runtime.");
+                            "security.http.ca",
+                            ValueTypes.file(),
+                            "",
+                            "The PEM file with the CA certificates that verify the hooks and the"
+                                    + " JWKS URL. Empty: those of the Java runtime.")
+                    .with(CALLS);
 
     static final List<Setting<?>> ALL =
             Stream.concat(

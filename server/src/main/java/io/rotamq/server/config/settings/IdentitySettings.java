@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueTypes;
@@ -43,28 +44,41 @@ public record IdentitySettings(
         }
     }
 
+    /** Clients can show a certificate. */
+    static final Caveat SHOWN =
+            Caveat.needs(
+                    "tls.client-certificate: required",
+                    "tls.client-certificate: optional",
+                    "mqtt.proxy-certificate: true",
+                    "websocket.proxy-certificate: true");
+
     private static final Setting<CertificateIdentity> CERTIFICATE =
             Setting.of(
-                    "security.certificate-identity",
-                    ValueTypes.choice(CertificateIdentity.class),
-                    "none",
-                    "The part of a verified [client"
-                            + " certificate](../operations/access.md#certificates) that is the user"
-                            + " name, whatever CONNECT says.");
+                            "security.certificate-identity",
+                            ValueTypes.choice(CertificateIdentity.class),
+                            "none",
+                            "The part of a verified [client"
+                                + " certificate](../operations/access.md#certificates) that is the"
+                                + " user name, whatever CONNECT says.")
+                    .with(SHOWN);
     private static final Setting<Optional<Path>> CRL_FILE =
             Setting.of(
-                    "security.crl-file",
-                    ValueTypes.file(),
-                    "",
-                    "The revocation lists of all CAs that issue client certificates, in PEM or DER."
-                            + " Changes apply within two seconds, also to connected clients.");
+                            "security.crl-file",
+                            ValueTypes.file(),
+                            "",
+                            "The revocation lists of all CAs that issue client certificates, in PEM"
+                                    + " or DER. Changes apply within two seconds, also to connected"
+                                    + " clients.")
+                    .with(SHOWN);
     private static final Setting<String> CLIENT_ID =
             Setting.of(
-                    "security.client-id",
-                    ValueTypes.text(),
-                    "*",
-                    "A pattern that a client's identifier must match, in which `%u` is its user"
-                        + " name and `*` any text. Others are refused (0x85) before any takeover.");
+                            "security.client-id",
+                            ValueTypes.text(),
+                            "*",
+                            "A pattern that a client's identifier must match, in which `%u` is its"
+                                + " user name and `*` any text. Others are refused (0x85) before"
+                                + " any takeover.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<Boolean> USERNAME_AS_CLIENT_ID =
             Setting.of(
                     "security.username-as-client-id",
@@ -91,15 +105,7 @@ public record IdentitySettings(
             throw values.conflict(
                     CLIENT_ID, "must be a pattern such as %u or %u:*; its only placeholder is %u");
         }
-        boolean direct =
-                values.get(TlsSettings.CLIENT_CERTIFICATE) != TlsSettings.ClientCertificate.NONE;
         boolean proxied = Listeners.trustsProxyCertificates(values);
-        if (settings.usesCertificates() && !direct && !proxied) {
-            values.warn(
-                    CERTIFICATE,
-                    "no listener gets certificates; set tls.client-certificate or"
-                            + " mqtt.proxy-certificate");
-        }
         if (proxied
                 && settings.usesCertificates()
                 && settings.certificate != CertificateIdentity.CN) {

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueTypes;
@@ -38,31 +39,36 @@ public record JwtSettings(
 
     private static final Setting<String> SECRET =
             Setting.of(
-                    "security.jwt.secret",
-                    ValueTypes.secret(),
-                    "",
-                    "Enables [JWT login](../operations/access.md#jwt) with this HMAC key of at"
-                            + " least 32 bytes. Never shown.");
+                            "security.jwt.secret",
+                            ValueTypes.secret(),
+                            "",
+                            "Enables [JWT login](../operations/access.md#jwt) with this HMAC key of"
+                                    + " at least 32 bytes. Never shown.")
+                    .with(Caveat.enables("security.jwt."));
     public static final Setting<Optional<Path>> JWKS_FILE =
             Setting.of(
-                    "security.jwt.jwks-file",
-                    ValueTypes.file(),
-                    "",
-                    "Enables JWT login with the keys of this JSON Web Key Set. Changes apply within"
-                            + " two seconds.");
+                            "security.jwt.jwks-file",
+                            ValueTypes.file(),
+                            "",
+                            "Enables JWT login with the keys of this JSON Web Key Set. Changes"
+                                    + " apply within two seconds.")
+                    .with(Caveat.enables("security.jwt."));
     private static final Setting<String> JWKS_URL =
             Setting.of(
-                    "security.jwt.jwks-url",
-                    ValueTypes.text(),
-                    "",
-                    "Enables JWT login with the JSON Web Key Set at this HTTP or HTTPS URL.");
+                            "security.jwt.jwks-url",
+                            ValueTypes.text(),
+                            "",
+                            "Enables JWT login with the JSON Web Key Set at this HTTP or HTTPS"
+                                    + " URL.")
+                    .with(Caveat.enables("security.jwt."));
     private static final Setting<Duration> JWKS_REFRESH =
             Setting.of(
-                    "security.jwt.jwks-refresh",
-                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(1)),
-                    "5m",
-                    "How often the URL is fetched. A token that no key verifies causes a fetch too,"
-                            + " at most every ten seconds.");
+                            "security.jwt.jwks-refresh",
+                            NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(1)),
+                            "5m",
+                            "How often the URL is fetched. A token that no key verifies causes a"
+                                    + " fetch too, at most every ten seconds.")
+                    .with(Caveat.needs("security.jwt.jwks-url"));
     private static final Setting<String> ACL_CLAIM =
             Setting.of(
                     "security.jwt.acl-claim",
@@ -73,17 +79,19 @@ public record JwtSettings(
                             + " Empty: none is read.");
     private static final Setting<String> ISSUER =
             Setting.of(
-                    "security.jwt.issuer",
-                    ValueTypes.text(),
-                    "",
-                    "The `iss` that tokens must have. Empty: any.");
+                            "security.jwt.issuer",
+                            ValueTypes.text(),
+                            "",
+                            "The `iss` that tokens must have. Empty: any.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<String> AUDIENCE =
             Setting.of(
-                    "security.jwt.audience",
-                    ValueTypes.text(),
-                    "",
-                    "The value that a token's `aud` must include. Empty: tokens must have no"
-                            + " `aud`.");
+                            "security.jwt.audience",
+                            ValueTypes.text(),
+                            "",
+                            "The value that a token's `aud` must include. Empty: tokens must have"
+                                    + " no `aud`.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<String> USERNAME_CLAIM =
             Setting.of(
                     "security.jwt.username-claim",
@@ -125,9 +133,6 @@ public record JwtSettings(
                         values.get(JWKS_URL).strip(),
                         values.get(JWKS_REFRESH),
                         values.get(ACL_CLAIM));
-        if (!jwt.enabled() && !jwt.equals(DISABLED)) {
-            values.warn("security.jwt has no effect without a secret or a jwks-file or jwks-url");
-        }
         if (jwt.jwksUrl.matches("(?i)http://(?!(localhost|127[0-9.]+|\\[::1])([:/]|$)).*")) {
             values.warn(JWKS_URL, "without HTTPS, whoever can alter this traffic can sign tokens");
         }

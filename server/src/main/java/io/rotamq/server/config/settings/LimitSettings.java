@@ -4,6 +4,7 @@ import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.KIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -57,10 +58,12 @@ public record LimitSettings(
                     "The largest accepted packet. MQTT 5 clients get it in CONNACK.");
     static final Setting<Long> MAX_CONNECT_SIZE =
             Setting.of(
-                    "limits.max-connect-size",
-                    NumericTypes.size(256, LARGEST_PACKET),
-                    "256KiB",
-                    "The largest CONNECT, including its will. Capped at `limits.max-packet-size`.");
+                            "limits.max-connect-size",
+                            NumericTypes.size(256, LARGEST_PACKET),
+                            "256KiB",
+                            "The largest CONNECT, including its will. Capped at"
+                                    + " `limits.max-packet-size`.")
+                    .with(Caveat.cappedBy("limits.max-packet-size"));
     static final Setting<Integer> MAX_SUBSCRIPTIONS_PER_SESSION =
             Setting.of(
                     "limits.max-subscriptions-per-session",

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -49,38 +50,50 @@ public record Listeners(
                     "Whether MQTT and WebSocket listeners on `0.0.0.0` accept IPv6 too.");
     public static final Setting<Integer> MQTT_PORT =
             Setting.of(
-                    "mqtt.port",
-                    NumericTypes.port(),
-                    "1883",
-                    "The port. 0 picks a free one, which the broker prints when it is ready.");
+                            "mqtt.port",
+                            NumericTypes.port(),
+                            "1883",
+                            "The port. 0 picks a free one, which the broker prints when it is"
+                                    + " ready.")
+                    .with(Caveat.needs("mqtt.enabled: true"));
 
     public static final Setting<Boolean> TLS_ENABLED =
             Setting.of("tls.enabled", FLAG, "false", "Listen for MQTT over TLS.");
     public static final Setting<String> TLS_HOST =
-            Setting.withFallback(MQTT_HOST, "tls.host", "The address to listen on.");
+            Setting.withFallback(MQTT_HOST, "tls.host", "The address to listen on.")
+                    .with(Caveat.needs("tls.enabled: true"));
     public static final Setting<Integer> TLS_PORT =
-            Setting.of("tls.port", NumericTypes.port(), "8883", "The port; 0 picks a free one.");
+            Setting.of("tls.port", NumericTypes.port(), "8883", "The port; 0 picks a free one.")
+                    .with(Caveat.needs("tls.enabled: true"));
 
     static final Setting<Boolean> WEBSOCKET_ENABLED =
             Setting.of("websocket.enabled", FLAG, "true", "Listen for MQTT over WebSocket.");
     public static final Setting<String> WEBSOCKET_HOST =
-            Setting.withFallback(MQTT_HOST, "websocket.host", "The address to listen on.");
+            Setting.withFallback(MQTT_HOST, "websocket.host", "The address to listen on.")
+                    .with(Caveat.needs("websocket.enabled: true"));
     public static final Setting<Integer> WEBSOCKET_PORT =
             Setting.of(
-                    "websocket.port", NumericTypes.port(), "8083", "The port; 0 picks a free one.");
+                            "websocket.port",
+                            NumericTypes.port(),
+                            "8083",
+                            "The port; 0 picks a free one.")
+                    .with(Caveat.needs("websocket.enabled: true"));
     static final Setting<String> WEBSOCKET_PATH =
             Setting.of(
-                    "websocket.path",
-                    ValueTypes.urlPath(),
-                    "/mqtt",
-                    "The path of the request that opens a WebSocket, with and without TLS.");
+                            "websocket.path",
+                            ValueTypes.urlPath(),
+                            "/mqtt",
+                            "The path of the request that opens a WebSocket, with and without TLS.")
+                    .with(Caveat.needs("websocket.enabled: true", "wss.enabled: true"));
 
     public static final Setting<Boolean> WSS_ENABLED =
             Setting.of(
-                    "wss.enabled",
-                    FLAG,
-                    "false",
-                    "Listen for MQTT over secure WebSocket, with the certificate of [TLS](#tls).");
+                            "wss.enabled",
+                            FLAG,
+                            "false",
+                            "Listen for MQTT over secure WebSocket, with the certificate of"
+                                    + " [TLS](#tls).")
+                    .with(Caveat.enables("wss."));
     public static final Setting<String> WSS_HOST =
             Setting.withFallback(MQTT_HOST, "wss.host", "The address to listen on.");
     public static final Setting<Integer> WSS_PORT =
@@ -159,9 +172,6 @@ public record Listeners(
     }
 
     private static Listener behindProxy(Listener plain, Values values, Setting<Boolean> trust) {
-        if (values.get(trust) && !plain.proxyProtocol()) {
-            values.warn(trust, "has no effect without the listener's proxy-protocol");
-        }
         return new Listener(
                 plain.enabled(),
                 plain.host(),
@@ -172,20 +182,22 @@ public record Listeners(
 
     private static Setting<Boolean> proxyCertificate(String listener) {
         return Setting.of(
-                listener + ".proxy-certificate",
-                FLAG,
-                "false",
-                "Trust the client certificate's common name in a PROXY version 2 header. Only the"
-                        + " proxy may be able to reach the listener.");
+                        listener + ".proxy-certificate",
+                        FLAG,
+                        "false",
+                        "Trust the client certificate's common name in a PROXY version 2 header."
+                                + " Only the proxy may be able to reach the listener.")
+                .with(Caveat.needs(listener + ".proxy-protocol: true"));
     }
 
     private static Setting<Boolean> proxyProtocol(String listener) {
         return Setting.of(
-                listener + ".proxy-protocol",
-                FLAG,
-                "false",
-                "Require a [PROXY protocol](../operations/access.md#behind-a-proxy) header, version"
-                        + " 1 or 2.");
+                        listener + ".proxy-protocol",
+                        FLAG,
+                        "false",
+                        "Require a [PROXY protocol](../operations/access.md#behind-a-proxy) header,"
+                                + " version 1 or 2.")
+                .with(Caveat.needs(listener + ".enabled: true"));
     }
 
     private static Listener listener(

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -112,11 +113,12 @@ public record ProtocolSettings(
                     "In seconds: overrides the keep alive of every MQTT 5 client. 0: no override.");
     static final Setting<Integer> MAX_KEEP_ALIVE =
             Setting.of(
-                    "mqtt.max-keep-alive",
-                    NumericTypes.seconds(0, MAX_UINT16),
-                    "0",
-                    "In seconds: the keep alive of MQTT 5 clients that request a longer one, or"
-                            + " none. 0: no limit.");
+                            "mqtt.max-keep-alive",
+                            NumericTypes.seconds(0, MAX_UINT16),
+                            "0",
+                            "In seconds: the keep alive of MQTT 5 clients that request a longer"
+                                    + " one, or none. 0: no limit.")
+                    .with(Caveat.needs("mqtt.server-keep-alive: 0"));
     static final Setting<String> RESPONSE_INFORMATION =
             Setting.of(
                     "mqtt.response-information",

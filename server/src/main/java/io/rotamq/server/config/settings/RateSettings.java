@@ -2,6 +2,7 @@ package io.rotamq.server.config.settings;
 
 import io.rotamq.core.client.Rate;
 import io.rotamq.core.client.RateLimit;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.Glob;
@@ -56,11 +57,12 @@ public record RateSettings(RateLimit defaults, List<UserLimit> users, @Nullable 
             Setting.withFallback(BYTES, "bytes", "The bytes that each such client may publish.");
     private static final Setting<List<RawValue.Entry>> USERS =
             Setting.of(
-                    "limits.rate.users",
-                    new EntryListType(Schema.of(List.of(USER, USER_MESSAGES, USER_BYTES))),
-                    "",
-                    "Other limits for the clients of some users. The first entry that matches"
-                            + " applies.");
+                            "limits.rate.users",
+                            new EntryListType(Schema.of(List.of(USER, USER_MESSAGES, USER_BYTES))),
+                            "",
+                            "Other limits for the clients of some users. The first entry that"
+                                    + " matches applies.")
+                    .with(Caveat.FIRST_MATCH);
 
     public static final List<Setting<?>> RELOADABLE = List.of(MESSAGES, BYTES, USERS);
 

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Setting;
@@ -57,25 +58,29 @@ final class ReplicationOptions {
                             + " stream.");
     static final Setting<Duration> REBUILD_DELAY =
             Setting.of(
-                    "cluster.replication.rebuild-delay",
-                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
-                    "5m",
-                    "How long a node may be down before its replicas are rebuilt on other nodes.");
+                            "cluster.replication.rebuild-delay",
+                            NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
+                            "5m",
+                            "How long a node may be down before its replicas are rebuilt on other"
+                                    + " nodes.")
+                    .with(Caveat.needs("cluster.replicas"));
 
     static final Setting<Duration> ADOPTION_DELAY =
             Setting.of(
-                    "cluster.adoption.delay",
-                    NumericTypes.duration(Duration.ofMillis(1), Duration.ofHours(1)),
-                    "1s",
-                    "How long a replicated node may be without its lease before another adopts its"
-                            + " sessions.");
+                            "cluster.adoption.delay",
+                            NumericTypes.duration(Duration.ofMillis(1), Duration.ofHours(1)),
+                            "1s",
+                            "How long a replicated node may be without its lease before another"
+                                    + " adopts its sessions.")
+                    .with(Caveat.needs("cluster.replicas"));
     static final Setting<Integer> ADOPTION_PORT =
             Setting.of(
-                    "cluster.adoption.port",
-                    NumericTypes.port(),
-                    "0",
-                    "The link port of a node while it is adopted here; a second node takes the next"
-                            + " port. 0 picks a free one.");
+                            "cluster.adoption.port",
+                            NumericTypes.port(),
+                            "0",
+                            "The link port of a node while it is adopted here; a second node takes"
+                                    + " the next port. 0 picks a free one.")
+                    .with(Caveat.needs("cluster.replicas"));
 
     static final List<Setting<?>> SETTINGS =
             List.of(

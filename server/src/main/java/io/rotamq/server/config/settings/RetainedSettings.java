@@ -2,6 +2,7 @@ package io.rotamq.server.config.settings;
 
 import static io.rotamq.server.config.parser.NumericTypes.GIB;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -19,10 +20,11 @@ public record RetainedSettings(int maxMessages, long maxBytes) {
                             + " is delivered and counted, but not retained.");
     public static final Setting<Long> MAX_BYTES =
             Setting.of(
-                    "retained.max-bytes",
-                    NumericTypes.sizeOrShareOfHeap(0, 1024 * GIB),
-                    "20%",
-                    "The maximum size of all retained messages, with the same effect.");
+                            "retained.max-bytes",
+                            NumericTypes.sizeOrShareOfHeap(0, 1024 * GIB),
+                            "20%",
+                            "The maximum size of all retained messages, with the same effect.")
+                    .with(Caveat.BARE_BYTES);
 
     static final Section SECTION =
             new Section("Retained messages", "", List.of(MAX_MESSAGES, MAX_BYTES));

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.Glob;
@@ -146,18 +147,25 @@ public record SecuritySettings(
 
     private static final Setting<Boolean> CERTIFICATE_LOGIN =
             Setting.of(
-                    "security.certificate-login",
-                    ValueTypes.flag(),
-                    "true",
-                    "Whether a verified client certificate is enough to connect without a user"
-                            + " name.");
+                            "security.certificate-login",
+                            ValueTypes.flag(),
+                            "true",
+                            "Whether a verified client certificate is enough to connect without a"
+                                    + " user name.")
+                    .with(IdentitySettings.SHOWN);
     public static final Setting<Boolean> FILTER_DELIVERIES =
             Setting.of(
-                    "security.filter-deliveries",
-                    ValueTypes.flag(),
-                    "false",
-                    "Accept every plain subscription and deliver only the topics that the ACL"
-                            + " allows, as Mosquitto does. A change needs a restart.");
+                            "security.filter-deliveries",
+                            ValueTypes.flag(),
+                            "false",
+                            "Accept every plain subscription and deliver only the topics that the"
+                                    + " ACL allows, as Mosquitto does. A change needs a restart.")
+                    .with(
+                            Caveat.needs(
+                                    "security.acl",
+                                    "security.jwt.acl-claim",
+                                    "security.http.login.url",
+                                    "security.http.authorize.url"));
 
     private static final Setting<Glob> ACL_USER =
             Setting.of("user", ValueTypes.glob(), "*", "The user names to which the rule applies.");
@@ -181,12 +189,14 @@ public record SecuritySettings(
                     "The operation that the rule applies to.");
     public static final Setting<String> ACL_TOPIC =
             Setting.of(
-                    "topic",
-                    new TopicFilterType(),
-                    "#",
-                    "A topic filter; `%u` and `%c` in it stand for user name and client identifier."
-                        + " A subscription is allowed if the filter covers it, and denied if the"
-                        + " two overlap. `$share/NAME/FILTER` names share groups.");
+                            "topic",
+                            new TopicFilterType(),
+                            "#",
+                            "A topic filter; `%u` and `%c` in it stand for user name and client"
+                                + " identifier. A subscription is allowed if the filter covers it,"
+                                + " and denied if the two overlap. `$share/NAME/FILTER` names share"
+                                + " groups.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<Permission> ACL_PERMISSION =
             Setting.of(
                     "permission",

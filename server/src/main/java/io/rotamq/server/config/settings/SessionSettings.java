@@ -3,6 +3,7 @@ package io.rotamq.server.config.settings;
 import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -70,12 +71,13 @@ public record SessionSettings(
 
     public static final Setting<Duration> MAX_EXPIRY =
             Setting.of(
-                    "session.max-expiry",
-                    NumericTypes.duration(Duration.ZERO, NEVER),
-                    "4294967295",
-                    "The maximum session expiry. MQTT 5 clients that request more get it in"
-                            + " CONNACK, and persistent MQTT 3 sessions always have it. 4294967295"
-                            + " (seconds): no expiry.");
+                            "session.max-expiry",
+                            NumericTypes.duration(Duration.ZERO, NEVER),
+                            "4294967295",
+                            "The maximum session expiry. MQTT 5 clients that request more get it in"
+                                    + " CONNACK, and persistent MQTT 3 sessions always have it."
+                                    + " 4294967295 (seconds): no expiry.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<Integer> MAX_INFLIGHT =
             Setting.of(
                     "session.max-inflight",
@@ -95,28 +97,31 @@ public record SessionSettings(
                         + " been offline for `offline-grace`.");
     public static final Setting<Long> MAX_QUEUED_BYTES =
             Setting.of(
-                    "session.max-queued-bytes",
-                    NumericTypes.size(0, 1024 * GIB),
-                    "16MiB",
-                    "The maximum size of the queued messages per session. While it and"
-                        + " `queue-overflow` have their default values, a queue may use its quota"
-                        + " of disk or, while its client is connected, of memory.");
+                            "session.max-queued-bytes",
+                            NumericTypes.size(0, 1024 * GIB),
+                            "16MiB",
+                            "The maximum size of the queued messages per session. While it and"
+                                + " `queue-overflow` have their default values, a queue may use its"
+                                + " quota of disk or, while its client is connected, of memory.")
+                    .with(Caveat.BARE_BYTES);
     static final Setting<Duration> OFFLINE_GRACE =
             Setting.of(
-                    "session.offline-grace",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
-                    "15m",
-                    "How long the queue of a persistent session goes on growing on disk after its"
-                        + " client has disconnected, including broker downtime. It then keeps the"
-                        + " length that it has reached. 0: no grace.");
+                            "session.offline-grace",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+                            "15m",
+                            "How long the queue of a persistent session goes on growing on disk"
+                                + " after its client has disconnected, including broker downtime."
+                                + " It then keeps the length that it has reached. 0: no grace.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> MAX_QUEUED_AGE =
             Setting.of(
-                    "session.max-queued-age",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
-                    "0",
-                    "The maximum age of a queued message, from its publish and including broker"
-                            + " downtime. Older messages are dropped within seconds and counted as"
-                            + " `queued_too_long`. 0: no limit.");
+                            "session.max-queued-age",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+                            "0",
+                            "The maximum age of a queued message, from its publish and including"
+                                + " broker downtime. Older messages are dropped within seconds and"
+                                + " counted as `queued_too_long`. 0: no limit.")
+                    .with(Caveat.BARE_SECONDS);
     static final Setting<QueueOverflow> QUEUE_OVERFLOW =
             Setting.of(
                     "session.queue-overflow",

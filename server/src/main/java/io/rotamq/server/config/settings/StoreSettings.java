@@ -4,6 +4,7 @@ import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
@@ -80,11 +81,13 @@ public record StoreSettings(
 
     static final Setting<Boolean> ENABLED =
             Setting.of(
-                    "storage.enabled",
-                    ValueTypes.flag(),
-                    "true",
-                    "Whether persistent sessions, their queued messages and retained messages are"
-                            + " stored on disk. `false`: nothing is read or written.");
+                            "storage.enabled",
+                            ValueTypes.flag(),
+                            "true",
+                            "Whether persistent sessions, their queued messages and retained"
+                                    + " messages are stored on disk. `false`: nothing is read or"
+                                    + " written.")
+                    .with(Caveat.enables("storage."));
     static final Setting<Sync> SYNC =
             Setting.of(
                     "storage.sync",
@@ -95,11 +98,12 @@ public record StoreSettings(
                         + " survives a process crash.");
     static final Setting<Long> RESERVE =
             Setting.of(
-                    "storage.reserve",
-                    NumericTypes.size(0, 1024 * GIB),
-                    "1GiB",
-                    "The disk space to keep free. Below it, publishes that need storage are refused"
-                            + " (0x97); other traffic continues.");
+                            "storage.reserve",
+                            NumericTypes.size(0, 1024 * GIB),
+                            "1GiB",
+                            "The disk space to keep free. Below it, publishes that need storage are"
+                                    + " refused (0x97); other traffic continues.")
+                    .with(Caveat.BARE_BYTES);
     static final Setting<Long> QUEUE =
             Setting.of(
                     "storage.queue",
@@ -109,13 +113,15 @@ public record StoreSettings(
                             + " disk.");
     static final Setting<Long> QUEUE_BYTES =
             Setting.of(
-                    "storage.queues.max-bytes",
-                    new SizeOrAuto(NumericTypes.size(0, 1024 * 1024 * GIB)),
-                    "auto",
-                    "The disk space for the [long"
-                        + " queues](../operations/durability.md#queues-on-disk) of persistent"
-                        + " sessions and groups. Each gets a quota of it. `auto`: a quarter of the"
-                        + " disk, or less if little is free. 0: queues stay in memory.");
+                            "storage.queues.max-bytes",
+                            new SizeOrAuto(NumericTypes.size(0, 1024 * 1024 * GIB)),
+                            "auto",
+                            "The disk space for the [long"
+                                + " queues](../operations/durability.md#queues-on-disk) of"
+                                + " persistent sessions and groups. Each gets a quota of it."
+                                + " `auto`: a quarter of the disk, or less if little is free. 0:"
+                                + " queues stay in memory.")
+                    .with(Caveat.BARE_BYTES);
     static final Setting<Integer> RESIDENT_MESSAGES =
             Setting.of(
                     "storage.queues.resident-messages",

@@ -10,6 +10,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -45,13 +46,15 @@ public final class StreamOptions {
     private static final Origin REQUEST = new Origin.Request();
 
     private static final Setting<String> SHARE =
-            Setting.of("share", ValueTypes.text(), "", "Required. The share name.");
+            Setting.of("share", ValueTypes.text(), "", "Required. The share name.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<String> FILTER =
             Setting.of(
-                    "filter",
-                    ValueTypes.text(),
-                    "",
-                    "Required. A topic filter within one of the stream's topics.");
+                            "filter",
+                            ValueTypes.text(),
+                            "",
+                            "Required. A topic filter within one of the stream's topics.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<SubscriptionType> TYPE =
             Setting.of(
                     "type",
@@ -77,11 +80,12 @@ public final class StreamOptions {
                     "Required. Letters, digits, dots, dashes and underscores.");
     private static final Setting<List<TopicFilter>> TOPICS =
             Setting.of(
-                    "topics",
-                    new FilterList(),
-                    "",
-                    "Required. The topic filters that the stream captures; streams must not"
-                            + " overlap.");
+                            "topics",
+                            new FilterList(),
+                            "",
+                            "Required. The topic filters that the stream captures; streams must not"
+                                    + " overlap.")
+                    .with(Caveat.NOT_A_LIST);
     private static final Setting<Integer> PARTITIONS =
             Setting.of(
                     "partitions",
@@ -96,16 +100,18 @@ public final class StreamOptions {
                     "Chooses the partition and keeps order. Cannot be changed later.");
     private static final Setting<Duration> MAX_AGE =
             Setting.of(
-                    "retention.max-age",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
-                    "0s",
-                    "Older messages are removed. 0: no limit.");
+                            "retention.max-age",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
+                            "0s",
+                            "Older messages are removed. 0: no limit.")
+                    .with(Caveat.BARE_SECONDS);
     private static final Setting<Long> MAX_BYTES =
             Setting.of(
-                    "retention.max-bytes",
-                    NumericTypes.size(0, 1_000_000 * NumericTypes.GIB),
-                    "0",
-                    "For all partitions together, before compression. 0: no limit.");
+                            "retention.max-bytes",
+                            NumericTypes.size(0, 1_000_000 * NumericTypes.GIB),
+                            "0",
+                            "For all partitions together, before compression. 0: no limit.")
+                    .with(Caveat.BARE_BYTES);
     private static final Setting<Integer> MAX_MESSAGES =
             Setting.of(
                     "retention.max-messages",

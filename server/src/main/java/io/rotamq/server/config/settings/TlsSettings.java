@@ -1,6 +1,7 @@
 package io.rotamq.server.config.settings;
 
 import io.rotamq.formats.tls.TlsRuntime;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.CipherSuitesType;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -65,60 +66,76 @@ public record TlsSettings(
         }
     }
 
+    private static final Caveat SERVED =
+            Caveat.needs("tls.enabled: true", "wss.enabled: true", "admin.tls.enabled: true");
+
     public static final Setting<Optional<Path>> CERTIFICATE =
             Setting.of(
-                    "tls.certificate",
-                    ValueTypes.file(),
-                    "",
-                    "The PEM file with the server's certificate, followed by its chain.");
+                            "tls.certificate",
+                            ValueTypes.file(),
+                            "",
+                            "The PEM file with the server's certificate, followed by its chain.")
+                    .with(SERVED);
     public static final Setting<Optional<Path>> PRIVATE_KEY =
             Setting.of(
-                    "tls.private-key",
-                    ValueTypes.file(),
-                    "",
-                    "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).");
+                            "tls.private-key",
+                            ValueTypes.file(),
+                            "",
+                            "The PEM file with its private key (PKCS#8, PKCS#1 or SEC1).")
+                    .with(SERVED);
     static final Setting<String> PRIVATE_KEY_PASSWORD =
             Setting.of(
-                    "tls.private-key-password",
-                    ValueTypes.secret(),
-                    "",
-                    "The password of an encrypted key. Never shown. Prefer the environment to the"
-                            + " command line, which other users of the machine can read.");
+                            "tls.private-key-password",
+                            ValueTypes.secret(),
+                            "",
+                            "The password of an encrypted key. Never shown. Prefer the environment"
+                                    + " to the command line, which other users of the machine can"
+                                    + " read.")
+                    .with(SERVED);
     public static final Setting<Optional<Path>> CLIENT_CA =
             Setting.of(
-                    "tls.client-ca",
-                    ValueTypes.file(),
-                    "",
-                    "The PEM file with the CA certificates that verify client certificates.");
+                            "tls.client-ca",
+                            ValueTypes.file(),
+                            "",
+                            "The PEM file with the CA certificates that verify client"
+                                    + " certificates.")
+                    .with(
+                            Caveat.needs(
+                                    "tls.client-certificate: required",
+                                    "tls.client-certificate: optional"));
     public static final Setting<ClientCertificate> CLIENT_CERTIFICATE =
             Setting.of(
-                    "tls.client-certificate",
-                    ValueTypes.choice(ClientCertificate.class),
-                    "none",
-                    "Whether clients are asked for a certificate. `required` refuses those without"
-                            + " one.");
+                            "tls.client-certificate",
+                            ValueTypes.choice(ClientCertificate.class),
+                            "none",
+                            "Whether clients are asked for a certificate. `required` refuses those"
+                                    + " without one.")
+                    .with(Caveat.needs("tls.enabled: true", "wss.enabled: true"));
     static final Setting<List<TlsVersion>> VERSIONS =
             Setting.of(
-                    "tls.versions",
-                    ValueTypes.choices(TlsVersion.class),
-                    "TLSv1.2,TLSv1.3",
-                    "The accepted TLS versions.");
+                            "tls.versions",
+                            ValueTypes.choices(TlsVersion.class),
+                            "TLSv1.2,TLSv1.3",
+                            "The accepted TLS versions.")
+                    .with(SERVED);
     static final Setting<List<String>> CIPHERS =
             Setting.of(
-                    "tls.ciphers",
-                    new CipherSuitesType(),
-                    "",
-                    "The only accepted cipher suites, of both TLS versions, the preferred one"
-                            + " first. Empty: AES and ChaCha20 with ECDHE, then AES with RSA key"
-                            + " exchange for old devices.");
+                            "tls.ciphers",
+                            new CipherSuitesType(),
+                            "",
+                            "The only accepted cipher suites, of both TLS versions, the preferred"
+                                + " one first. Empty: AES and ChaCha20 with ECDHE, then AES with"
+                                + " RSA key exchange for old devices.")
+                    .with(SERVED);
     static final Setting<Duration> RELOAD_INTERVAL =
             Setting.of(
-                    "tls.reload-interval",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
-                    "30s",
-                    "How often the certificate, key and CA files are checked for changes. They"
-                            + " apply to new connections, and clients of a CA that was removed are"
-                            + " disconnected. 0: never.");
+                            "tls.reload-interval",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(1)),
+                            "30s",
+                            "How often the certificate, key and CA files are checked for changes."
+                                    + " They apply to new connections, and clients of a CA that was"
+                                    + " removed are disconnected. 0: never.")
+                    .with(SERVED);
 
     static final Section SECTION =
             new Section(

@@ -8,6 +8,7 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.RoutingKeyType;
@@ -22,10 +23,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Makes a setting of each {@link GroupOption}, and converts between their values. */
 @Internal
 public final class OptionSettings {
+    private static final Caveat BY_KEY = Caveat.needs("strategy: key_shared");
+    private static final Caveat SLOWS = Caveat.needs("sharing.backlog.overflow: slow");
+    private static final Caveat WITHIN_BACKLOG = Caveat.cappedBy("sharing.backlog.max-messages");
+    private static final Map<GroupOption<?>, List<Caveat>> CAVEATS =
+            Map.of(
+                    GroupOption.INITIAL_PICK, List.of(Caveat.needs("strategy: sticky")),
+                    GroupOption.KEY, List.of(BY_KEY),
+                    GroupOption.MAX_LANE_MESSAGES, List.of(BY_KEY, WITHIN_BACKLOG),
+                    GroupOption.HIGH_WATER, List.of(SLOWS, WITHIN_BACKLOG),
+                    GroupOption.SLOW_LIMIT, List.of(SLOWS),
+                    GroupOption.RETRY_DELAY, List.of(Caveat.cappedBy("sharing.max-retry-delay")),
+                    GroupOption.UNMATCHED_KEYS, List.of(Caveat.needs("type: key_shared")));
+
     /** The only option that has another key in a rule than as the default of all groups. */
     public static final Setting<StrategyName> DEFAULT_STRATEGY =
             setting("sharing.default-strategy", GroupOption.STRATEGY);
@@ -121,7 +136,19 @@ public final class OptionSettings {
 
     private static <T> Setting<T> setting(String key, GroupOption<T> option) {
         ValueType<T> type = syntax(option.type());
-        return Setting.of(key, type, type.show(option.defaultValue()), option.help());
+        return Setting.of(key, type, type.show(option.defaultValue()), option.help())
+                .with(caveats(option));
+    }
+
+    private static Caveat[] caveats(GroupOption<?> option) {
+        Stream<Caveat> ofType =
+                switch (option.type()) {
+                    case OptionType.Millis _ -> Stream.of(Caveat.BARE_SECONDS);
+                    case OptionType.Bytes _ -> Stream.of(Caveat.BARE_BYTES);
+                    default -> Stream.empty();
+                };
+        return Stream.concat(CAVEATS.getOrDefault(option, List.of()).stream(), ofType)
+                .toArray(Caveat[]::new);
     }
 
     @SuppressWarnings("unchecked") // each case gives the type's own T

@@ -1,6 +1,7 @@
 package io.rotamq.server.config.sharing;
 
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.RawValue;
@@ -19,12 +20,14 @@ public record SharingSettings(boolean enabled, SharingRules rules) {
     public static final Setting<Boolean> ENABLED = OptionSettings.of(GroupOption.ENABLED);
     public static final Setting<List<RawValue.Entry>> RULES =
             Setting.of(
-                    "sharing.rules",
-                    new EntryListType(SharingRule.SCHEMA),
-                    "",
-                    "Options for individual groups. The first rule whose `share` and `filter` match"
-                            + " a group applies. Options that it omits have the values above."
-                            + " Runtime rules override only the options that they name.");
+                            "sharing.rules",
+                            new EntryListType(SharingRule.SCHEMA),
+                            "",
+                            "Options for individual groups. The first rule whose `share` and"
+                                + " `filter` match a group applies. Options that it omits have the"
+                                + " values above. Runtime rules override only the options that they"
+                                + " name.")
+                    .with(Caveat.FIRST_MATCH);
 
     public static final Section SECTION =
             new Section(

@@ -1,0 +1,203 @@
+package io.rotamq.server.config.lint;
+
+import io.rotamq.formats.Numbers;
+import io.rotamq.server.config.parser.Caveat;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.EntryListType;
+import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.parser.RawValue;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.text.Tokens;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Warns as the settings' {@link Caveat}s say, for the top level or for one entry of a list. */
+final class CaveatCheck {
+    /** Bounds the pairwise comparison in generated lists. */
+    private static final int MAX_COMPARED = 1_000;
+
+    private final Values values;
+    private final Collection<Setting<?>> settings;
+    private final Consumer<String> warnings;
+    private final Map<String, Setting<?>> byKey = new HashMap<>();
+
+    /** The settings that switch on the keys with a prefix, the shortest prefix first. */
+    private final Map<String, List<Setting<?>>> switches = new TreeMap<>();
+
+    private CaveatCheck(Values values, Collection<Setting<?>> settings, Consumer<String> warnings) {
+        this.values = values;
+        this.settings = settings;
+        this.warnings = warnings;
+        for (Setting<?> setting : settings) {
+            byKey.put(setting.key(), setting);
+            for (Caveat caveat : setting.caveats()) {
+                if (caveat instanceof Caveat.Enables(String prefix)) {
+                    switches.computeIfAbsent(prefix, _ -> new ArrayList<>()).add(setting);
+                }
+            }
+        }
+    }
+
+    static void check(Values values, List<Setting<?>> settings) throws ConfigurationException {
+        new CaveatCheck(values, settings, values::warn).check(settings, values);
+    }
+
+    /**
+     * @param written those of the settings that this scope may have set itself
+     * @param inherited what the entries of its lists take their defaults from
+     */
+    private void check(Collection<Setting<?>> written, Values inherited)
+            throws ConfigurationException {
+        Map<List<String>, List<Setting<?>>> unused = new LinkedHashMap<>();
+        for (Setting<?> setting : settings) {
+            if (!written.contains(setting) || isDefault(setting)) {
+                continue;
+            }
+            Optional<List<String>> missing =
+                    requirements(setting).filter(this::isUnmet).findFirst();
+            if (missing.isPresent()) {
+                unused.computeIfAbsent(missing.get(), _ -> new ArrayList<>()).add(setting);
+            } else {
+                problems(setting).forEach(problem -> warn(setting, problem));
+            }
+            if (setting.type() instanceof EntryListType list) {
+                checkEntries(setting, list, inherited);
+            }
+        }
+        unused.forEach(this::warnOfUnused);
+    }
+
+    private void warnOfUnused(List<String> anyOf, List<Setting<?>> unused) {
+        String others = unused.stream().skip(1).map(Setting::key).collect(Collectors.joining(", "));
+        warn(
+                unused.getFirst(),
+                "has no effect without "
+                        + String.join(" or ", anyOf)
+                        + (others.isEmpty() ? "" : "; the same holds for " + others));
+    }
+
+    private Stream<List<String>> requirements(Setting<?> setting) {
+        Stream<List<String>> ofSections =
+                switches.entrySet().stream()
+                        .filter(each -> setting.key().startsWith(each.getKey()))
+                        .map(Map.Entry::getValue)
+                        .filter(enablers -> !enablers.contains(setting))
+                        .map(enablers -> enablers.stream().map(this::enablingLine).toList());
+        return Stream.concat(
+                ofSections,
+                setting.caveats().stream()
+                        .flatMap(
+                                each ->
+                                        each instanceof Caveat.Needs(var anyOf)
+                                                ? Stream.of(anyOf)
+                                                : Stream.empty()));
+    }
+
+    private String enablingLine(Setting<?> setting) {
+        return setting.key() + (values.get(setting) instanceof Boolean ? ": true" : "");
+    }
+
+    private boolean isUnmet(List<String> anyOf) {
+        return anyOf.stream().noneMatch(this::holds);
+    }
+
+    /** A line about a key of another scope is not known to be missing. */
+    private boolean holds(String line) {
+        String[] parts = line.split(": ", 2);
+        Setting<?> other = byKey.get(parts[0]);
+        return other == null
+                || (parts.length == 1 ? !isDefault(other) : shown(other).equals(parts[1]));
+    }
+
+    private Stream<String> problems(Setting<?> setting) {
+        String typed = Tokens.unquote(values.text(setting));
+        Stream<Optional<String>> declared =
+                setting.caveats().stream()
+                        .map(
+                                caveat ->
+                                        switch (caveat) {
+                                            case Caveat.BareNumber bare ->
+                                                    bareNumber(setting, typed, bare);
+                                            case Caveat.CappedBy(String key) ->
+                                                    capped(setting, key);
+                                            case Caveat.NotAList() -> PatternWarnings.list(typed);
+                                            case Caveat.Needs _,
+                                                    Caveat.Enables _,
+                                                    Caveat.FirstMatch _ ->
+                                                    Optional.<String>empty();
+                                        });
+        return values.get(setting) instanceof Glob glob
+                ? PatternWarnings.of(glob).stream()
+                : declared.flatMap(Optional::stream);
+    }
+
+    private Optional<String> bareNumber(Setting<?> setting, String typed, Caveat.BareNumber bare) {
+        String same = shown(setting);
+        if (!Numbers.isBare(typed) || same.matches("0\\D*")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "%s means %1$s %s; write %s, or the unit that you mean, as in %1$s%s"
+                        .formatted(
+                                typed,
+                                bare.meaning(),
+                                Numbers.isBare(same) ? same + bare.unit() : same,
+                                bare.largerUnit()));
+    }
+
+    private Optional<String> capped(Setting<?> setting, String key) {
+        Setting<?> cap = Objects.requireNonNull(byKey.get(key), key);
+        return ((Number) values.get(setting)).longValue() > ((Number) values.get(cap)).longValue()
+                ? Optional.of(
+                        "counts as %s, the value of %s; raise that too, or write %1$s"
+                                .formatted(shown(cap), key))
+                : Optional.empty();
+    }
+
+    private void checkEntries(Setting<?> setting, EntryListType list, Values inherited)
+            throws ConfigurationException {
+        List<Setting<?>> fields = list.entry().settings().values().stream().distinct().toList();
+        List<List<Glob>> earlier = new ArrayList<>();
+        for (Object each : (List<?>) values.get(setting)) {
+            RawValue.Entry entry = (RawValue.Entry) each;
+            Values scope = inherited.with(entry.assigned());
+            new CaveatCheck(scope, fields, warnings)
+                    .check(entry.assigned().keySet(), Values.of(Map.of()));
+            if (setting.caveats().contains(Caveat.FIRST_MATCH) && earlier.size() < MAX_COMPARED) {
+                List<Glob> patterns =
+                        fields.stream()
+                                .map(scope::get)
+                                .filter(Glob.class::isInstance)
+                                .map(Glob.class::cast)
+                                .toList();
+                PatternWarnings.overridden(patterns, earlier)
+                        .ifPresent(problem -> values.warn(entry, problem));
+                earlier.add(patterns);
+            }
+        }
+    }
+
+    /** Writing a default changes nothing, and so deserves no warning. */
+    private boolean isDefault(Setting<?> setting) {
+        return !values.isSet(setting) || values.get(setting).equals(values.fallbackOf(setting));
+    }
+
+    private <T> String shown(Setting<T> setting) {
+        return setting.type().show(values.get(setting));
+    }
+
+    private void warn(Setting<?> setting, String problem) {
+        warnings.accept(String.valueOf(values.conflict(setting, problem).getMessage()));
+    }
+}
