@@ -48,6 +48,8 @@ public final class DurableBroker {
     private long now;
     private long wall = 1_700_000_000_000L;
 
+    private long skipped;
+    private long skippedTo;
     private CoreSettings settings;
 
     public DurableBroker(int shards) {
@@ -72,6 +74,11 @@ public final class DurableBroker {
                     @Override
                     public long wallMillis() {
                         return wall;
+                    }
+
+                    @Override
+                    public long skippedSince(long wallMillis) {
+                        return wallMillis < skippedTo ? skipped : 0;
                     }
                 };
         Ports ports =
@@ -135,6 +142,13 @@ public final class DurableBroker {
     public void crash(CoreSettings next) {
         settings = next;
         crash(0);
+    }
+
+    /** The clock adopts a jump forward, once. */
+    public void skip(long millis) {
+        wall += millis;
+        skipped = millis;
+        skippedTo = wall;
     }
 
     /** Time goes by while the broker works. */

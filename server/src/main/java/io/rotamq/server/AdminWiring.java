@@ -16,6 +16,7 @@ import io.rotamq.server.api.publish.Publisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
+import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
@@ -51,6 +52,7 @@ final class AdminWiring {
     private final Configuration configuration;
     private final Node node;
     private final EventLoops loops;
+    private final ClockMonitor clock;
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
@@ -63,7 +65,9 @@ final class AdminWiring {
             EventLoops loops,
             @Nullable DataStore data,
             @Nullable ClusterMembership membership,
-            @Nullable Adoptions adoptions) {
+            @Nullable Adoptions adoptions,
+            ClockMonitor clock) {
+        this.clock = clock;
         this.adoptions = adoptions;
         this.configuration = configuration;
         this.node = node;
@@ -162,6 +166,7 @@ final class AdminWiring {
                                 "The value of limits.memory",
                                 (double) configuration.limits().memory()));
         sources.add(new StreamMetrics(streams));
+        sources.add(clock);
         if (data != null) {
             sources.add(data);
         }

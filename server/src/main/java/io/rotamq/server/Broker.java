@@ -11,6 +11,8 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.clock.ClockMonitor;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -56,6 +58,7 @@ public final class Broker implements RunningBroker {
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final RateLimitedEventLog events;
+    private final ClockMonitor clock;
     private @Nullable ReloadableSecurity access;
     private @Nullable NodeSharing sharing;
     private volatile Phase phase = Phase.STARTING;
@@ -65,7 +68,13 @@ public final class Broker implements RunningBroker {
     private @Nullable AdminWiring adminWiring;
     private List<Endpoint> listening = List.of();
 
-    private Broker(Node node, EventLoops loops, StorageWiring storage, RateLimitedEventLog events) {
+    private Broker(
+            Node node,
+            EventLoops loops,
+            StorageWiring storage,
+            RateLimitedEventLog events,
+            ClockMonitor clock) {
+        this.clock = clock;
         this.events = events;
         this.membership = storage.membership();
         this.node = node;
@@ -83,6 +92,7 @@ public final class Broker implements RunningBroker {
     /** The same, with a custom way to open the store. */
     public static Broker start(Configuration configuration, StoreOpener opener)
             throws StartException {
+        ClockMonitor clock = openClock(configuration);
         try {
             Bans bans =
                     Bans.open(
@@ -91,7 +101,7 @@ public final class Broker implements RunningBroker {
                                     : null);
             ReloadableSecurity access =
                     ReloadableSecurity.open(configuration.security(), bans::refusal);
-            Broker broker = start(configuration, access.security(), bans, opener);
+            Broker broker = start(configuration, clock, access.security(), bans, opener);
             broker.access = access;
             access.watch(broker.node::reauthorize);
             return broker;
@@ -105,16 +115,26 @@ public final class Broker implements RunningBroker {
             Configuration configuration, Authenticator authenticator, Authorizer authorizer)
             throws StartException {
         Security security = new Security(authenticator, authorizer, ConnectPrecheck.NONE);
-        return start(configuration, security, null, RocksDbStore::open);
+        return start(configuration, openClock(configuration), security, null, RocksDbStore::open);
+    }
+
+    /** Before anything stored is judged by its age. */
+    private static ClockMonitor openClock(Configuration configuration) {
+        return ClockMonitor.open(
+                configuration.storage().enabled() ? configuration.node().data() : null);
     }
 
     private static Broker start(
-            Configuration configuration, Security security, @Nullable Bans bans, StoreOpener opener)
+            Configuration configuration,
+            ClockMonitor clock,
+            Security security,
+            @Nullable Bans bans,
+            StoreOpener opener)
             throws StartException {
         // First, so that liveness probes succeed during a long recovery.
         AdminServer admin = AdminWiring.listen(configuration);
         try {
-            return start(configuration, security, bans, opener, admin);
+            return start(configuration, clock, security, bans, opener, admin);
         } catch (StartException | RuntimeException e) {
             if (admin != null) {
                 admin.stop();
@@ -125,6 +145,7 @@ public final class Broker implements RunningBroker {
 
     private static Broker start(
             Configuration configuration,
+            ClockMonitor clock,
             Security security,
             @Nullable Bans bans,
             StoreOpener opener,
@@ -137,7 +158,7 @@ public final class Broker implements RunningBroker {
         RateLimitedEventLog events = RateLimitedEventLog.start();
         Ports ports =
                 new Ports(
-                        new SystemClock(),
+                        SteadyClock.SYSTEM,
                         loops,
                         security.authenticator(),
                         security.authorizer(),
@@ -150,8 +171,9 @@ public final class Broker implements RunningBroker {
                         ports,
                         seed,
                         membership == null ? null : membership.ports());
-        Broker broker = new Broker(node, loops, storage, events);
+        Broker broker = new Broker(node, loops, storage, events, clock);
         broker.admin = admin;
+        clock.start();
         try {
             // The rules come first: recovered groups need their strategy and offline policy.
             NodeSharing sharing = storage.sharing(node);
@@ -298,6 +320,7 @@ public final class Broker implements RunningBroker {
         if (membership != null) {
             membership.close();
         }
+        clock.close();
         if (data != null) {
             data.close();
         }
@@ -333,7 +356,8 @@ public final class Broker implements RunningBroker {
         for (BoundEndpoint endpoint : opened.bound()) {
             bound.add(new Endpoint(endpoint.name(), endpoint.host(), endpoint.port()));
         }
-        adminWiring = new AdminWiring(configuration, node, loops, data, membership, adoptions);
+        adminWiring =
+                new AdminWiring(configuration, node, loops, data, membership, adoptions, clock);
         if (bans != null) {
             adminWiring.add(
                     nodes -> new BanRoutes(bans, nodes, membership != null, node::reauthorize));

@@ -19,6 +19,7 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.metrics.MetricsSink;
@@ -74,7 +75,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         if (!settings.enabled()) {
             return null;
         }
-        long incarnation = System.currentTimeMillis();
+        long incarnation = SteadyClock.SYSTEM.wallMillis();
         GrpcLink link;
         try {
             link =
@@ -135,7 +136,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     /** A second membership on this machine, under the name of a dead node. */
     static ClusterMembership openAdopted(
             ClusterSettings settings, String name, ClusterPorts adopter) throws IOException {
-        long incarnation = System.currentTimeMillis();
+        long incarnation = SteadyClock.SYSTEM.wallMillis();
         GrpcLink link = openAdoptedLink(settings, name, incarnation);
         try {
             EtcdRegistry registry = new EtcdRegistry(etcd(settings, settings.prefix()));

@@ -5,6 +5,7 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.ColdLocation;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.metrics.MetricsSink;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,7 +83,7 @@ final class ColdStorage implements AutoCloseable {
                         objects,
                         policy(settings),
                         STREAM_RECORDS,
-                        InstantSource.system());
+                        SteadyClock.SYSTEM);
         tier.start();
         return new ColdStorage(store::log, tier);
     }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * shard.
  */
 final class ConnectionTimer {
+    private static final long TOKEN_CHECK_MILLIS = 60_000;
+
     private final EventLoop loop;
     private @Nullable Timer timer;
     private @Nullable Timer tokenExpiry;
@@ -29,8 +31,15 @@ final class ConnectionTimer {
         timer = loop.schedule(lastReceived + millis, () -> check(millis, expired));
     }
 
+    /** The wall clock may be corrected meanwhile, so a distant expiry is computed again. */
     void startTokenExpiry(long wallMillis, Runnable expired) {
-        tokenExpiry = loop.schedule(loop.now() + wallMillis - loop.clock().wallMillis(), expired);
+        long left = wallMillis - loop.clock().wallMillis();
+        tokenExpiry =
+                left <= TOKEN_CHECK_MILLIS
+                        ? loop.schedule(loop.now() + left, expired)
+                        : loop.schedule(
+                                loop.now() + TOKEN_CHECK_MILLIS,
+                                () -> startTokenExpiry(wallMillis, expired));
     }
 
     private void check(long millis, Runnable expired) {

@@ -1,5 +1,7 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
+
 /** The time as the core sees it. */
 @FunctionalInterface
 public interface Clock {
@@ -7,10 +9,27 @@ public interface Clock {
     long millis();
 
     /**
-     * Milliseconds since 1970, for stored times and for other nodes. May jump in either direction.
-     * A standalone node without a store does not need it.
+     * Milliseconds since 1970, for stored times and for other nodes. It jumps only when a lasting
+     * change of the system clock is adopted. A standalone node without a store does not need it.
      */
     default long wallMillis() {
         return millis();
+    }
+
+    /** By how much the wall clock was set forward since it showed that time; no age includes it. */
+    @Internal
+    default long skippedSince(long wallMillis) {
+        return 0;
+    }
+
+    /** The time of the wall clock before which everything is older than that. */
+    @Internal
+    default long wallMillisAgo(long age) {
+        long unskipped = wallMillis() - age;
+        long time = unskipped;
+        while (unskipped - skippedSince(time) < time) {
+            time = unskipped - skippedSince(time);
+        }
+        return time;
     }
 }

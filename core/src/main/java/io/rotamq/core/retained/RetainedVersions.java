@@ -120,7 +120,7 @@ public final class RetainedVersions {
 
     /** Whether the tombstone's lifetime has not yet passed. */
     boolean isEarly(Stamp tombstone) {
-        return tombstone.since() >= clock.wallMillis() - TOMBSTONE_LIFETIME;
+        return tombstone.since() >= clock.wallMillisAgo(TOMBSTONE_LIFETIME);
     }
 
     /** The number of tombstones. */

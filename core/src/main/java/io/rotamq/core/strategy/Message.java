@@ -107,8 +107,15 @@ public final class Message implements TracedMessage {
      */
     public static Message restored(
             Content content, Publish publish, Publisher publisher, long identity, Clock clock) {
-        long offset = clock.millis() - clock.wallMillis();
         boolean isKnown = content.arrived() != Content.UNKNOWN;
+        long offset =
+                clock.millis()
+                        - clock.wallMillis()
+                        + (isKnown ? clock.skippedSince(content.arrived()) : 0);
+        if (isKnown) {
+            // An arrival in the future was stored by a wrong clock, and must not delay the expiry.
+            offset = Math.min(offset, clock.millis() - content.arrived());
+        }
         return new Message(
                 publish,
                 publisher,

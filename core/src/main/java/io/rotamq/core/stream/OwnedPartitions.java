@@ -377,14 +377,14 @@ public final class OwnedPartitions {
     private void enforceRetention() {
         Retention limits = definition.retention();
         if (!definition.key().equals(DefaultDeadLetters.KEY) || limits.equals(Retention.FOREVER)) {
-            retention.enforce(limits, loop.clock().wallMillis());
+            retention.enforce(limits, loop.clock());
         } else if (!checkingDeadLetters) {
             checkingDeadLetters = true;
             Runnable enforce =
                     () -> {
                         checkingDeadLetters = false;
                         if (!stopped) {
-                            retention.enforce(definition.retention(), loop.clock().wallMillis());
+                            retention.enforce(definition.retention(), loop.clock());
                         }
                     };
             deadLetterOperations.<List<Boolean>>submit(

@@ -54,6 +54,11 @@ class StreamWorld {
     Node node;
     long now;
 
+    /** By how much the wall clock is wrong, unknown to the broker. */
+    long wallError;
+
+    private long skipped;
+    private long skippedTo;
     private final boolean[] awake;
     private final long cacheBytes;
     private final Map<String, Integer> sequences = new HashMap<>();
@@ -93,6 +98,11 @@ class StreamWorld {
             @Override
             public long wallMillis() {
                 return wall();
+            }
+
+            @Override
+            public long skippedSince(long wallMillis) {
+                return wallMillis < skippedTo ? skipped : 0;
             }
         };
     }
@@ -134,7 +144,13 @@ class StreamWorld {
     }
 
     long wall() {
-        return 1_700_000_000_000L + now;
+        return 1_700_000_000_000L + now + wallError + skipped;
+    }
+
+    /** The clock adopts a jump forward, once. */
+    void skip(long millis) {
+        skipped = millis;
+        skippedTo = wall();
     }
 
     static TopicFilter filter(String text) {

@@ -7,6 +7,7 @@ import io.rotamq.core.client.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.JwtSettings;
 import io.rotamq.server.security.external.LoginRules;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +81,7 @@ final class JwtVerifier {
             verdict = check(token);
             remember(digest, verdict);
         }
-        return verdict.at(System.currentTimeMillis());
+        return verdict.at(SteadyClock.SYSTEM.latestMillis());
     }
 
     private void remember(String digest, Verdict verdict) {

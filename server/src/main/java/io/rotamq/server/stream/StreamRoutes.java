@@ -16,6 +16,7 @@ import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.OptionalPaging;
 import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -301,7 +302,7 @@ public final class StreamRoutes implements ApiModule {
     /** An age becomes a time here, so that the answer can name it. */
     private static Position position(String key, String text) throws StreamException {
         return Position.parse(text)
-                .map(each -> Position.absolute(each, System.currentTimeMillis()))
+                .map(each -> Position.absolute(each, SteadyClock.SYSTEM.wallMillis()))
                 .orElseThrow(
                         () ->
                                 StreamException.invalid(

@@ -1,8 +1,10 @@
 package io.rotamq.storage.cold;
 
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,7 @@ public final class ColdTier implements Logs, AutoCloseable {
     private final TieredStore own;
     private final ObjectStore objects;
     private final TierPolicy policy;
-    private final InstantSource clock;
+    private final Clock clock;
     private final RecordFormat format;
     private final TierStatus status;
     private final ColdReads reads;
@@ -47,7 +49,7 @@ public final class ColdTier implements Logs, AutoCloseable {
     /** The stores whose markers the latest check found. */
     private Set<TieredStore> checked = Set.of();
 
-    private Instant nextCheck = Instant.MIN;
+    private long nextCheck = Long.MIN_VALUE;
 
     /** A part of a maintenance pass; returns whether more work may be due. */
     private interface Step {
@@ -67,12 +69,24 @@ public final class ColdTier implements Logs, AutoCloseable {
             TierPolicy policy,
             RecordFormat format,
             InstantSource clock) {
+        this(store, local, objects, policy, format, (Clock) clock::millis);
+    }
+
+    /** The same with the broker's clock, whose jumps shorten no delay. */
+    @Internal
+    public ColdTier(
+            Store store,
+            Logs local,
+            ObjectStore objects,
+            TierPolicy policy,
+            RecordFormat format,
+            Clock clock) {
 
         this.objects = objects;
         this.policy = policy;
         this.clock = clock;
         this.format = format;
-        this.status = new TierStatus(clock);
+        this.status = new TierStatus(() -> Instant.ofEpochMilli(clock.millis()));
         this.reads = new ColdReads(objects, status, policy.cacheBytes());
         this.own = attach(store, local);
     }
@@ -81,7 +95,7 @@ public final class ColdTier implements Logs, AutoCloseable {
      * Extends the logs of one more store, from the manifest in that store, until {@link #detach}.
      */
     public TieredStore attach(Store store, Logs local) {
-        Manifest manifest = new Manifest(store, clock);
+        Manifest manifest = new Manifest(store, () -> Instant.ofEpochMilli(clock.wallMillis()));
         TieredStore tiered =
                 new TieredStore(
                         local,
@@ -150,7 +164,7 @@ public final class ColdTier implements Logs, AutoCloseable {
 
     /** Returns whether the object store is the expected one and works; reports it otherwise. */
     private boolean check(List<TieredStore> attached) {
-        if (checked.containsAll(attached) && clock.instant().isBefore(nextCheck)) {
+        if (checked.containsAll(attached) && clock.millis() < nextCheck) {
             return true;
         }
         checked = Set.of();
@@ -162,7 +176,7 @@ public final class ColdTier implements Logs, AutoCloseable {
             return false;
         }
         checked = Set.copyOf(attached);
-        nextCheck = clock.instant().plus(CHECK_INTERVAL);
+        nextCheck = clock.millis() + CHECK_INTERVAL.toMillis();
         return true;
     }
 
@@ -254,11 +268,11 @@ public final class ColdTier implements Logs, AutoCloseable {
     }
 
     private boolean offload(TieredStore store) throws IOException {
-        return store.offload(clock.millis());
+        return store.offload(clock.wallMillis());
     }
 
     private boolean deleteUnused(TieredStore store) throws IOException {
-        return store.deleteUnused(clock.millis() - policy.deleteDelay().toMillis());
+        return store.deleteUnused(clock.wallMillisAgo(policy.deleteDelay().toMillis()));
     }
 
     /** Does not wait for a stalled upload; the next start deletes its object. */

@@ -114,7 +114,7 @@ abstract class PartitionDispatcher {
                         record.retain(),
                         false,
                         0,
-                        record.remainingExpiry(context.wallNow),
+                        context.remainingExpiry(record),
                         SuspectMark.add(
                                 properties.of(record, attempt), suspicion(record.offset())));
         DispatchTrace.chose(this, record.offset(), publish.topic(), to.consumer);

@@ -102,7 +102,7 @@ final class PartitionReader {
 
     /** Counts the record if its Message Expiry Interval has passed [MQTT-3.3.2-5]. */
     boolean dropIfExpired(StreamRecord record) {
-        boolean expired = record.remainingExpiry(context.wallNow) == 0;
+        boolean expired = context.remainingExpiry(record) == 0;
         if (expired) {
             context.drop(
                     SubscriptionCounter.EXPIRED,

@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.trace.EventBuilder;
@@ -39,7 +40,7 @@ final class SubscriptionContext implements LogSubject {
     /** Both clocks as of this round, to spare a reading per message. */
     long now;
 
-    long wallNow;
+    private long wallNow;
 
     private final String stream;
     private final long[] counts = new long[SubscriptionCounter.values().length];
@@ -126,5 +127,10 @@ final class SubscriptionContext implements LogSubject {
     public void logFields(BiConsumer<String, String> fields) {
         fields.accept("stream", stream);
         fields.accept("subscription", definition.group().toString());
+    }
+
+    /** As {@link StreamRecord#remainingExpiry}, now. */
+    long remainingExpiry(StreamRecord record) {
+        return record.remainingExpiry(wallNow - loop.clock().skippedSince(record.time()));
     }
 }

@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Partition implements PartitionWriter {
     private static final int MAX_APPEND_BYTES = 1 << 20;
+
+    /**
+     * Times never decrease by less than this, which the clocks of two leaders may differ by. A
+     * record that is further in the future has a wrong time, and later ones must not inherit it.
+     */
+    static final long MAX_SKEW_MILLIS = 60_000;
+
     private static final int FETCH_RECORDS = 512;
     private static final int FETCH_BYTES = 256 << 10;
 
@@ -141,7 +148,7 @@ public final class Partition implements PartitionWriter {
         return endPosition;
     }
 
-    /** No record has a later time. */
+    /** No record has a later time, unless a wrong clock gave it one. */
     long lastTime() {
         return lastTime;
     }
@@ -202,7 +209,8 @@ public final class Partition implements PartitionWriter {
 
     /** Stamps the records and returns the callback for their append. */
     private Callback<Long> beginAppend(List<byte[]> records, Callback<Long> then) {
-        lastTime = Math.max(lastTime, loop.clock().wallMillis());
+        long now = loop.clock().wallMillis();
+        lastTime = lastTime - now > MAX_SKEW_MILLIS ? now : Math.max(lastTime, now);
         for (byte[] record : records) {
             StreamRecord.stamp(record, lastTime, nextPosition);
             nextPosition += record.length;

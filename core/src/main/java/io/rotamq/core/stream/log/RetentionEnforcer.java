@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.stream.log.RemovalPlan.Removal;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.RecordRange;
@@ -94,13 +95,13 @@ public final class RetentionEnforcer {
     }
 
     /** Starts a pass over the partitions that have finished their previous one. */
-    public void enforce(Retention retention, long wallMillis) {
+    public void enforce(Retention retention, Clock clock) {
         passDue = false;
         awaitsReport = false;
         if (!retention.limitsSize()) {
             remote.clear();
         }
-        Pass pass = new Pass(retention, wallMillis);
+        Pass pass = new Pass(retention, clock);
         pass.forEach(
                 local.values().stream().filter(index -> index.messages() > 0).toList(),
                 pass::trimAlone,
@@ -154,13 +155,18 @@ public final class RetentionEnforcer {
     private final class Pass {
         private final Retention retention;
         private final long now;
+        private final long minTime;
 
         /** A range that is still there after its split is unreadable, and not tried again. */
         private final Set<RecordRange> tried = new HashSet<>();
 
-        Pass(Retention retention, long now) {
+        Pass(Retention retention, Clock clock) {
             this.retention = retention;
-            this.now = now;
+            this.now = clock.wallMillis();
+            this.minTime =
+                    retention.maxAge() == 0
+                            ? Long.MIN_VALUE
+                            : clock.wallMillisAgo(retention.maxAge());
         }
 
         /**
@@ -210,12 +216,49 @@ public final class RetentionEnforcer {
                                     index.readAcknowledged(acknowledged, then);
                                 });
             }
-            trim(
+            long minPosition = lowerBound(partition.endPosition(), retention.maxBytes());
+            Callback<Long> done = trimmed;
+            outdatedFuture(
                     index,
-                    minOffset,
-                    lowerBound(now, retention.maxAge()),
-                    lowerBound(partition.endPosition(), retention.maxBytes()),
-                    trimmed);
+                    done.after(
+                            offset ->
+                                    trim(
+                                            index,
+                                            Math.max(offset, minOffset),
+                                            minTime,
+                                            minPosition,
+                                            done)));
+        }
+
+        /**
+         * Records that a wrong clock dated in the future are as old as the next that it did not.
+         * The result is their end if the partition starts with them and they are too old, otherwise
+         * 0.
+         */
+        private void outdatedFuture(TimeIndex index, Callback<Long> then) {
+            long future = now + Partition.MAX_SKEW_MILLIS;
+            Partition partition = index.partition;
+            if (minTime == Long.MIN_VALUE || !index.startsAfter(future)) {
+                then.done(0L);
+                return;
+            }
+            partition.search(
+                    record -> record.time() <= future,
+                    then.after(
+                            offset ->
+                                    partition.recordAt(
+                                            offset,
+                                            then.after(
+                                                    next ->
+                                                            then.done(
+                                                                    next.filter(
+                                                                                            record ->
+                                                                                                    record
+                                                                                                                    .time()
+                                                                                                            < minTime)
+                                                                                    .isPresent()
+                                                                            ? offset
+                                                                            : 0L)))));
         }
 
         private static long lowerBound(long end, long limit) {

@@ -49,6 +49,12 @@ final class TimeIndex {
         return first != null && (first.time() < time || first.position() < position);
     }
 
+    /** Whether the first record is known to have a later time. */
+    boolean startsAfter(long time) {
+        Entry first = entries.get(partition.start());
+        return first != null && first.time() > time;
+    }
+
     /** The result is the offset of the first record, which is after the start if some are gone. */
     void readFirst(Callback<Long> then) {
         long start = partition.start();
@@ -139,7 +145,7 @@ final class TimeIndex {
                 messages,
                 first.position(),
                 bytes,
-                new RecordRange.Times(first.time(), maxTime),
+                new RecordRange.Times(Math.min(first.time(), maxTime), maxTime),
                 acknowledged);
     }
 }

@@ -8,6 +8,7 @@ import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.text.FileErrors;
@@ -145,7 +146,7 @@ public final class BanRoutes implements ApiModule {
     private long changeTime(String kind, String value) {
         Ban previous = bans.find(kind, value);
         return Math.max(
-                System.currentTimeMillis(), previous == null ? 0 : previous.changedAt() + 1);
+                SteadyClock.SYSTEM.wallMillis(), previous == null ? 0 : previous.changedAt() + 1);
     }
 
     private boolean apply(List<Ban> changes) throws ApiException {
@@ -208,7 +209,8 @@ public final class BanRoutes implements ApiModule {
         try {
             return duration.isBlank()
                     ? Ban.FOREVER
-                    : System.currentTimeMillis() + DURATION.parse(duration, Path.of("")).toMillis();
+                    : SteadyClock.SYSTEM.wallMillis()
+                            + DURATION.parse(duration, Path.of("")).toMillis();
         } catch (ValueType.InvalidValue e) {
             throw ApiRequest.invalid("duration", duration, DURATION.allowed());
         }

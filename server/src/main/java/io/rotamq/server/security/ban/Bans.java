@@ -1,9 +1,11 @@
 package io.rotamq.server.security.ban;
 
 import io.rotamq.core.port.Authenticator.Result;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.security.SecretFile;
 import io.rotamq.server.text.TextFile;
 import java.io.IOException;
@@ -112,7 +114,8 @@ public final class Bans {
     }
 
     static boolean isInForce(Ban ban) {
-        return System.currentTimeMillis() < ban.until();
+        Clock clock = SteadyClock.SYSTEM;
+        return clock.wallMillis() - clock.skippedSince(ban.changedAt()) < ban.until();
     }
 
     /** Includes the ended ones. */
@@ -149,7 +152,7 @@ public final class Bans {
     private Snapshot merged(Collection<Ban> changes) {
         Map<String, Ban> bans = new HashMap<>(current.bans());
         changes.forEach(ban -> bans.merge(ban.key(), ban, BinaryOperator.maxBy(Ban.OLDEST_FIRST)));
-        long forgotten = System.currentTimeMillis() - REMEMBERED.toMillis();
+        long forgotten = SteadyClock.SYSTEM.wallMillisAgo(REMEMBERED.toMillis());
         bans.values().removeIf(ban -> Math.max(ban.until(), ban.changedAt()) < forgotten);
         bans.values().stream()
                 .filter(ban -> !isInForce(ban))

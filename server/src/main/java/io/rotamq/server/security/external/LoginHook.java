@@ -8,6 +8,7 @@ import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.HttpSettings;
 import io.rotamq.server.security.external.Hook.Reply;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public final class LoginHook {
             String text = field.isValueNode() ? field.asString() : "";
             long seconds = text.matches("[0-9]{1,12}") ? Long.parseLong(text) : 0;
             expiresAt = seconds * 1_000;
-            if (seconds > MAX_EXPIRY_SECONDS || expiresAt <= System.currentTimeMillis()) {
+            if (seconds > MAX_EXPIRY_SECONDS || expiresAt <= SteadyClock.SYSTEM.latestMillis()) {
                 return invalid(
                         "the login service's expire_at is not a future time in Unix seconds");
             }
