@@ -184,6 +184,7 @@ class ReplicatedFullDiskTest {
 
     private void awaitHealthy() {
         eventually()
+                .during(Duration.ofSeconds(2))
                 .untilAsserted(
                         () ->
                                 assertThat(List.of(health(0), health(1), health(2)))

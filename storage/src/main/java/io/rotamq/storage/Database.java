@@ -22,6 +22,7 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -283,9 +284,21 @@ final class Database implements AutoCloseable {
         return rocks().getLongProperty(column(kind), name);
     }
 
-    /** How many flushes and compactions have failed since RocksDB was opened. */
-    long backgroundErrors() throws RocksDBException {
-        return rocks().getLongProperty("rocksdb.background-errors");
+    /**
+     * Writes nothing, and does not wait for the disk.
+     *
+     * @throws RocksDBException if an earlier error, as of a flush, has stopped all writes
+     */
+    void checkWritable() throws RocksDBException {
+        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+                WriteBatch empty = new WriteBatch()) {
+            rocks().write(unlogged, empty);
+        } catch (RocksDBException e) {
+            // Incomplete means that writes are only delayed.
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                throw e;
+            }
+        }
     }
 
     /** Bytes that flushes and compactions of a kind wrote since the start. */

@@ -32,7 +32,6 @@ final class DiskRecovery {
     private final BatchWriter writer;
     private final StoreHealth health;
     private long dueAt = System.nanoTime();
-    private long backgroundErrors;
 
     DiskRecovery(Database database, CloseGuard guard, BatchWriter writer, StoreHealth health) {
         this.database = database;
@@ -75,20 +74,18 @@ final class DiskRecovery {
             return;
         }
         try {
-            probeIfInDoubt(cannotWait);
+            probe(cannotWait);
         } catch (RocksDBException e) {
             health.failed(e);
         }
     }
 
-    private void probeIfInDoubt(BooleanSupplier cannotWait) throws RocksDBException {
-        long errors = database.backgroundErrors();
-        if (errors == backgroundErrors && Files.isWritable(database.directory())) {
-            return;
-        }
-        backgroundErrors = errors;
+    private void probe(BooleanSupplier cannotWait) throws RocksDBException {
         try {
-            writer.rewrite(List.of());
+            database.checkWritable();
+            if (!Files.isWritable(database.directory())) {
+                writer.rewrite(List.of());
+            }
         } catch (RocksDBException e) {
             retry(List.of(), e, cannotWait);
         }
@@ -112,7 +109,6 @@ final class DiskRecovery {
                 return false;
             }
             guard.reopen(database);
-            backgroundErrors = 0;
             writer.rewrite(group);
             return true;
         } finally {

@@ -170,6 +170,20 @@ public final class ReplicaDatabase implements AutoCloseable {
         Backup.create(database, guard, target, () -> {});
     }
 
+    /**
+     * Finds a failure that no write has met yet.
+     *
+     * @throws StoreException if an error in the background has stopped the database
+     */
+    @Internal
+    public void checkWritable() {
+        guarded(
+                () -> {
+                    database.checkWritable();
+                    return true;
+                });
+    }
+
     /** Reports a nearly full disk, so that deleted entries are compacted sooner. */
     public void reclaimSpace() {
         database.diskNearlyFull();

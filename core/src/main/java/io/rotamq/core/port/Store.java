@@ -66,7 +66,10 @@ public interface Store {
         public enum Cause {
             /** Nothing of it was stored: the disk is nearly full. */
             NEARLY_FULL,
-            /** Nothing of it was stored: the store was closed, or had failed before. */
+            /**
+             * Nothing of it was stored: the store was closed, or had failed before. A read may work
+             * if it is repeated.
+             */
             CLOSED,
             /** The disk failed: after a restart the batch is either complete or absent. */
             UNKNOWN
@@ -84,7 +87,10 @@ public interface Store {
          */
         record NearlyFull(long freeBytes, long reserve) implements State {}
 
-        /** A replicated store has no quorum: batches wait, and nothing new should be accepted. */
+        /**
+         * The store lacks a quorum, or its disk any space: batches wait, and nothing new should be
+         * accepted.
+         */
         record Unavailable(String reason) implements State {}
 
         /** Accepts nothing until the broker is restarted. */

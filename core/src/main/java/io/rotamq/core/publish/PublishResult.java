@@ -79,7 +79,10 @@ public sealed interface PublishResult {
         PEER_QUEUE_FULL(
                 DropReason.PEER_LOST,
                 "the queue for a subscriber's node is full (cluster.link.queue)"),
-        NO_QUORUM(DropReason.STORAGE, "a majority of the store's replicas cannot be reached"),
+        NO_QUORUM(
+                DropReason.STORAGE,
+                "the store waits for its disk, or a majority of the store's replicas cannot be"
+                        + " reached"),
         DISK_FULL(DropReason.STORAGE, "the disk is nearly full"),
         STORE_FAILED(
                 DropReason.STORAGE,

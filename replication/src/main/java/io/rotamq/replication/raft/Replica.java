@@ -1,5 +1,6 @@
 package io.rotamq.replication.raft;
 
+import io.rotamq.core.port.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -90,12 +91,29 @@ public final class Replica {
     public boolean verify() {
         if (isRunning()) {
             scrub.runIfDue();
+            checkDatabase();
         }
         String damage = scrub.damage();
         if (!damage.isEmpty() && isDispensable()) {
             machine().fail(new ReplicaFault(damage, true));
         }
         return isRunning();
+    }
+
+    /**
+     * Health would otherwise miss a failed flush until the next entry, which an idle group lacks.
+     */
+    private void checkDatabase() {
+        try {
+            machine().database().checkWritable();
+        } catch (StoreException e) {
+            if (e.getCause() != null) { // else it is closed, as while a snapshot is installed
+                machine()
+                        .fail(
+                                new ReplicaFault(
+                                        "cannot write its database: " + e.getMessage(), false));
+            }
+        }
     }
 
     /** Whether the group has a majority without this replica. */
