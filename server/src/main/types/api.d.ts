@@ -66,6 +66,12 @@ declare namespace Api {
     refused: number;
     redispatched: number;
   }
+  interface QueueLimit {
+    messages: number | null;
+    bytes: number;
+    spills: boolean;
+    explanation: string;
+  }
   interface Disk {
     messages: number;
     bytes: number;
@@ -111,6 +117,7 @@ declare namespace Api {
   }
   interface Group extends GroupBase {
     disk?: Disk;
+    limit?: QueueLimit | null;
     members: Member[];
     settings: object;
     "lifted-limits": string[];
@@ -198,6 +205,7 @@ declare namespace Api {
     "disconnect-detail"?: string | null;
     "queued-bytes"?: number;
     disk?: Disk | null;
+    limit?: QueueLimit | null;
     traffic?: Counts | null;
     drops?: Counts | null;
     jobs?: ClientJob[] | null;

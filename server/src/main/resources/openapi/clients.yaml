@@ -46,6 +46,7 @@ paths:
                       messages: {type: integer}
                       bytes: {type: integer}
                       quota: {type: integer}
+                  limit: {$ref: "#/components/schemas/QueueLimit"}
                   traffic: {$ref: "#/components/schemas/ClientTraffic"}
                   drops: {type: object, additionalProperties: {type: integer}}
                   rate-limit:
@@ -117,6 +118,20 @@ paths:
                   unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
+    QueueLimit:
+      type: [object, "null"]
+      description: How far the queue may grow on its node now, and why. Null for a durable group
+      required: [messages, bytes, spills, reason, explanation]
+      properties:
+        messages: {type: [integer, "null"], description: Null if only the bytes are limited}
+        bytes: {type: integer}
+        spills: {type: boolean, description: Whether a long queue continues on disk}
+        reason:
+          type: string
+          description: >-
+            disk_quota, offline_grace, configured, key_limit, offline, offline_share_full, stalled, not_persistent,
+            migrating, paging_off, older_node or disk_full
+        explanation: {type: string}
     ClientState:
       type: object
       required: [client-id, node, connected, username, remote-address, protocol, session-expiry, queued, in-flight, window]

@@ -213,6 +213,7 @@ components:
         durable: {type: boolean}
         paused: {type: boolean}
         in-flight: {type: integer}
+        limit: {$ref: "#/components/schemas/QueueLimit"}
         disk:
           type: object
           description: The part of a plain group's backlog that is on disk

@@ -51,6 +51,17 @@ export function diskNotice(disk) {
   return notice("info", `On disk: ${plural(disk.messages, "message")} in ${bytes(disk.bytes)}${share}`);
 }
 
+/**
+ * How far a queue may grow, and why.
+ * @param {Api.QueueLimit | null | undefined} limit
+ */
+export function limitNote(limit) {
+  if (!limit) return null;
+  const length = limit.messages === null ? "" : `${plural(limit.messages, "message")} or `;
+  const place = limit.spills ? "on disk" : "in memory";
+  return h("p.muted", `Queue limit: ${length}${bytes(limit.bytes)}, ${place}: ${limit.explanation}.`);
+}
+
 /** @param {string} text @param {Tone} [tone] */
 export function badge(text, tone = "neutral") {
   return h(`span.badge.${tone}`, text);

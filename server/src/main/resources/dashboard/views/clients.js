@@ -12,6 +12,7 @@ import {
   diskNotice,
   empty,
   heading,
+  limitNote,
   link,
   linkButton,
   name,
@@ -112,6 +113,7 @@ export function clientView(page) {
       subscribeRefused(client),
       diskNotice(client.disk),
       h("div.stats", clientStats(client)),
+      limitNote(client.limit),
       client.jobs?.length ? card("Unsettled jobs", jobsTable(client.jobs)) : null,
       card("Subscriptions", subscriptionsTable(client.subscriptions)),
       h(

@@ -8,7 +8,19 @@ import { groupOptions } from "../components/group-options.js";
 import { flatten, optionList } from "../components/options.js";
 import { PagedList } from "../components/paged-list.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
-import { badge, bar, card, diskNotice, empty, heading, link, linkButton, name, stat } from "../components/widgets.js";
+import {
+  badge,
+  bar,
+  card,
+  diskNotice,
+  empty,
+  heading,
+  limitNote,
+  link,
+  linkButton,
+  name,
+  stat,
+} from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, duration, number } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
@@ -55,6 +67,7 @@ export function groupView(page) {
       groupProblems(group).map(problemNotice),
       diskNotice(group.disk),
       groupStats(group, total),
+      limitNote(group.limit),
     );
     patch(bottom, details(group));
     /** @param {Api.Member} member */

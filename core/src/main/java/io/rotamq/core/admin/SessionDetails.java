@@ -7,6 +7,7 @@ import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.paging.QueueLimit;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
@@ -27,6 +28,7 @@ public record SessionDetails(
     /**
      * What the client has done here.
      *
+     * @param limit null in the answer of an earlier release
      * @param traffic of its current connection, or else its last
      * @param jobs the longest-running ones; null in the answer of a node that runs an earlier
      *     release
@@ -37,6 +39,7 @@ public record SessionDetails(
             @Nullable String certificate,
             long queuedBytes,
             PagedUsage disk,
+            @Nullable QueueLimit limit,
             Traffic traffic,
             Map<String, Long> drops,
             @Nullable RateStatus rateLimit,
@@ -69,6 +72,7 @@ public record SessionDetails(
                 identity.connection().certificateSubject(),
                 entry.session().heldBytes(),
                 entry.session().paged(),
+                entry.session().queueLimit(),
                 client == null ? earlier : client.traffic(),
                 entry.drops(),
                 client == null ? null : client.rateStatus(),

@@ -1,38 +1,61 @@
 package io.rotamq.core.paging;
 
 import io.rotamq.mqtt.Internal;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How far a queue may grow now, and why.
+ * How far a queue may grow now, and why. The reason is text, since nodes of different releases
+ * exchange this.
  *
- * @param messages {@link #NONE} if only its bytes are limited
+ * @param messages null if only its bytes are limited
  * @param spills whether a long queue continues on disk
  */
 @Internal
-public record QueueLimit(Reason reason, long messages, long bytes, boolean spills) {
+public record QueueLimit(
+        @Nullable Long messages, long bytes, boolean spills, String reason, String explanation) {
     public static final long NONE = Long.MAX_VALUE;
+
+    public static QueueLimit of(Reason reason, long messages, long bytes, boolean spills) {
+        return new QueueLimit(
+                messages == NONE ? null : messages,
+                bytes,
+                spills,
+                reason.name().toLowerCase(Locale.ROOT),
+                reason.explanation);
+    }
 
     /** The rule that decides. */
     public enum Reason {
-        /** It grows to its quota of disk. */
-        DISK_QUOTA,
-        /** The same, because its client has left only recently. */
-        OFFLINE_GRACE,
-        /** The operator has set a limit, or an overflow policy. */
-        CONFIGURED,
-        /** A limit per key could not be counted across pages. */
-        KEY_LIMIT,
-        /** Its client has been offline for longer than the grace. */
-        OFFLINE,
-        /** Offline sessions have used up their share of the disk. */
-        OFFLINE_SHARE_FULL,
-        /** It cannot page, and its client has stopped taking messages. */
-        STALLED,
-        NOT_PERSISTENT,
-        MIGRATING,
-        PAGING_OFF,
-        /** Some node could not adopt or receive a paged queue. */
-        OLDER_NODE,
-        DISK_FULL
+        DISK_QUOTA("its quota of storage.queues.max-bytes applies instead of the default limits"),
+        OFFLINE_GRACE(
+                "it grows to its disk quota until the client has been offline for"
+                        + " session.offline-grace"),
+        CONFIGURED(
+                "a limit or the overflow policy is not at its default, so the configured limit"
+                        + " holds"),
+        KEY_LIMIT(
+                "backlog.max-lane-messages or backlog.overflow is not at its default, and a limit"
+                        + " per key holds only in memory"),
+        OFFLINE(
+                "the client has been offline for longer than session.offline-grace, so the queue"
+                        + " has stopped growing"),
+        OFFLINE_SHARE_FULL(
+                "offline sessions hold half of storage.queues.max-bytes, so the queue has stopped"
+                        + " growing"),
+        STALLED(
+                "it cannot continue on disk, and the client has taken nothing for 10 s, so the"
+                        + " queue has stopped growing"),
+        NOT_PERSISTENT("it belongs to no persistent session"),
+        MIGRATING("the session is moving to another node"),
+        PAGING_OFF("storage is disabled, or storage.queues.max-bytes is 0"),
+        OLDER_NODE("not every node is known to support queues on disk"),
+        DISK_FULL("storage.queues.max-bytes is used up");
+
+        private final String explanation;
+
+        Reason(String explanation) {
+            this.explanation = explanation;
+        }
     }
 }

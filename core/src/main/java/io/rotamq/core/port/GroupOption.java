@@ -113,16 +113,18 @@ public record GroupOption<T>(
                             "Backlog messages",
                             """
                             The maximum number of messages in a group's backlog, which holds those
-                            that no member can take yet. Unless it or `overflow` is set, a
-                            persistent group's backlog continues on disk.
+                            that no member can take yet. While it and `overflow` have
+                            their default values, a persistent group's backlog grows beyond it on
+                            disk.
                             """);
     public static final GroupOption<Long> MAX_BYTES =
             option("backlog.max-bytes", PLAIN, new OptionType.Bytes(1024, 1L << 40), 256L << 20)
                     .declare(
                             "Backlog size",
                             """
-                            The maximum size of a group's backlog. Unless it or `overflow` is set, a
-                            persistent group's backlog continues on disk.
+                            The maximum size of a group's backlog. While it and `overflow` have
+                            their default values, a persistent group's backlog grows beyond it on
+                            disk.
                             """);
     public static final GroupOption<Integer> MAX_LANE_MESSAGES =
             option("backlog.max-lane-messages", PLAIN, MESSAGES, 10_000)
@@ -130,8 +132,9 @@ public record GroupOption<T>(
                             "Backlog per key",
                             """
                             The maximum number of queued messages per routing key of `key_shared`.
-                            Capped at `max-messages`. Unless it or `overflow` is set, a persistent
-                            group's backlog continues on disk.
+                            Capped at `max-messages`. While it and `overflow` have
+                            their default values, a persistent group's backlog grows beyond it on
+                            disk.
                             """);
     public static final GroupOption<Overflow> OVERFLOW =
             option("backlog.overflow", PLAIN, new OneOf<>(Overflow.class), Overflow.SLOW)

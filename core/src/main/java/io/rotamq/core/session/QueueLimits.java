@@ -282,7 +282,7 @@ final class QueueLimits {
         if (spills) {
             bytes = pages == null ? diskQuota(0, 0) : pages.quota();
         }
-        return new QueueLimit(
+        return QueueLimit.of(
                 paging.fixedLength() || (paging.fixedBytes() && grows) ? Reason.CONFIGURED : reason,
                 SpillPolicy.limit(own.maximumQueued(), paging.fixedLength(), length),
                 SpillPolicy.limit(

@@ -105,11 +105,11 @@ final class GroupQuota {
                         SpillPolicy.Client.ACTIVE,
                         disk != 0);
         if (reason != Reason.DISK_QUOTA) {
-            return new QueueLimit(reason, limits.maximumMessages(), limits.maximumBytes(), false);
+            return QueueLimit.of(reason, limits.maximumMessages(), limits.maximumBytes(), false);
         }
         boolean fixedLength = limits.fixed().contains(BacklogLimit.MESSAGES);
         boolean fixedBytes = limits.fixed().contains(BacklogLimit.BYTES);
-        return new QueueLimit(
+        return QueueLimit.of(
                 fixedLength || fixedBytes ? Reason.CONFIGURED : reason,
                 SpillPolicy.limit(limits.maximumMessages(), fixedLength, QueueLimit.NONE),
                 SpillPolicy.limit(

@@ -3,6 +3,7 @@ package io.rotamq.server.group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiJson;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +31,11 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
                     .flatMap(part -> part.path(section).propertyStream())
                     .forEach(field -> add(sums, field.getKey(), field.getValue()));
         }
+        // Limits are per node, and the longest part of the backlog meets its own first.
+        parts(select)
+                .filter(part -> part.hasNonNull("limit"))
+                .max(Comparator.comparingLong(part -> part.at("/waiting/bytes").asLong(0)))
+                .ifPresent(part -> view.set("limit", part.get("limit")));
         return view;
     }
 

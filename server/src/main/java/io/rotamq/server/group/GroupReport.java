@@ -149,6 +149,7 @@ final class GroupReport {
                 .put("in-flight", load.inFlight());
         view.withObjectProperty("waiting").put("messages", load.backlog());
         if (stream != null) {
+            view.putNull("limit");
             GroupViews.counts(group.counts(Tally.Counts.NONE)).forEach(view::put);
             ObjectNode dropped = view.withObjectProperty("dropped");
             group.durableDrops()

@@ -1,5 +1,6 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Group;
@@ -24,7 +25,8 @@ final class GroupViews {
      *
      * @param live null if the group has no session
      */
-    static Map<String, Object> summary(GroupSnapshot group, @Nullable Group live) {
+    static Map<String, Object> summary(
+            GroupSnapshot group, @Nullable Group live, PageBudget budget) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("share", group.shareName());
         view.put("filter", group.filter());
@@ -39,6 +41,7 @@ final class GroupViews {
         view.put("waiting", waiting(group.waiting()));
 
         view.put("disk", disk(live));
+        view.put("limit", live == null ? null : live.backlogLimit(budget));
         view.put("dropped", drops(group.drops()));
         return view;
     }

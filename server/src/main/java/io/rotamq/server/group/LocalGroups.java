@@ -50,7 +50,8 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
             parts.put(
                     name.toString(),
                     Map.of(
-                            "summary", GroupViews.summary(snapshot, group),
+                            "summary",
+                                    GroupViews.summary(snapshot, group, groups.node().pageBudget()),
                             "load", GroupFigures.of(snapshot),
                             "members",
                                     group == null

@@ -157,7 +157,7 @@ class GroupViewsTest {
 
             assertThat(group.output("groups show NAME"))
                     .containsPattern("on disk +\\d+ messages")
-                    .contains("instead of the default backlog limits", "% of its disk quota");
+                    .contains("instead of the default limits", "% of its disk quota");
             assertThat(Double.parseDouble(group.metric("disk_bytes")))
                     .isBetween(2e6, Double.parseDouble(group.metric("disk_quota_bytes")));
             assertThat(small.send("GET", "/metrics", "").body())

@@ -10,6 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code rotamq clients}. */
 @Command(
@@ -85,8 +86,12 @@ final class ClientsCommand {
 
         @Override
         void table(JsonNode answer) {
+            ObjectNode fields = (ObjectNode) answer.deepCopy();
+            if (answer.hasNonNull("limit")) {
+                fields.put("limit", JsonTables.limit(answer.path("limit")));
+            }
             JsonTables.fields(
-                    answer,
+                    fields,
                     context.out(),
                     "client-id",
                     "node",
@@ -106,6 +111,7 @@ final class ClientsCommand {
                     "session-expiry",
                     "queued",
                     "queued-bytes",
+                    "limit",
                     "in-flight",
                     "window");
             JsonTables.counts(answer.path("disk"), context.out(), "ON DISK");

@@ -182,8 +182,8 @@ public final class GroupTables {
                                     text(disk, "bytes"),
                                     text(disk, "quota")));
         }
-        if (!isDurable(group) && disk.path("replaces-default-limits").asBoolean(false)) {
-            facts.add("limit", "its disk quota, instead of the default backlog limits");
+        if (group.hasNonNull("limit")) {
+            facts.add("limit", JsonTables.limit(group.path("limit")));
         }
         if (waiting.path("keys-in-flight").asInt(0) > 0) {
             facts.add("keys", text(waiting, "keys-in-flight") + " in flight");

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.terminal;
 
+import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -27,6 +28,19 @@ public final class JsonTables {
         Table table = new Table(first, text(object.path(first)));
         Stream.of(keys).filter(object::has).forEach(key -> table.add(key, text(object.path(key))));
         table.print(out);
+    }
+
+    /** How far a queue may grow, and why, from the API's {@code limit}. */
+    @Internal
+    public static String limit(JsonNode limit) {
+        return "%s%s bytes, %s: %s"
+                .formatted(
+                        limit.hasNonNull("messages")
+                                ? text(limit.path("messages")) + " messages or "
+                                : "",
+                        text(limit.path("bytes")),
+                        limit.path("spills").asBoolean(false) ? "on disk" : "in memory",
+                        text(limit.path("explanation")));
     }
 
     /** The counts above zero, after an empty line; nothing if there are none. */

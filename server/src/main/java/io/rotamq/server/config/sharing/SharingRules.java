@@ -89,7 +89,7 @@ public final class SharingRules {
     }
 
     private static GroupSettings settings(Values values, String label) {
-        // An overflow policy that is set applies at the default limits too.
+        // Any overflow policy but the default one applies at the default limits too.
         boolean all = !values.isDefault(OptionSettings.of(GroupOption.OVERFLOW));
         Set<BacklogLimit> fixed =
                 Arrays.stream(BacklogLimit.values())
