@@ -258,7 +258,11 @@ final class TestGroup implements AutoCloseable {
         assertThat(reader).as("dead letters are watched").isNotNull();
         List<String> letters = new ArrayList<>();
         while (letters.size() < expected.length) {
-            Received letter = reader.read(RawClient.PATIENCE.multipliedBy(2));
+            Received letter = reader.poll(RawClient.PATIENCE.multipliedBy(2));
+            if (letter == null) {
+                throw new AssertionError(
+                        "no dead letter after " + letters + "; the group is " + view());
+            }
             reader.acknowledge(letter);
             letters.add(describe(letter));
         }

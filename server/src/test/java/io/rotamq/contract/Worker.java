@@ -54,13 +54,23 @@ final class Worker implements AutoCloseable {
                 // The broker has closed the connection, or the test has.
             }
             client.close();
-            if (!closed) {
-                Await.elapsed(Duration.ofMillis(100));
-                client = connect.get();
-                connections.incrementAndGet();
-            }
+            reconnect();
         }
         client.close();
+    }
+
+    /** A node refuses CONNECT with 0x88 while etcd is slow, as it is on a busy machine. */
+    private void reconnect() {
+        while (!closed) {
+            Await.elapsed(Duration.ofMillis(100));
+            try {
+                client = connect.get();
+                connections.incrementAndGet();
+                return;
+            } catch (AssertionError | UncheckedIOException e) {
+                // Tried again, as a real worker would.
+            }
+        }
     }
 
     private void work(RawClient connection) {

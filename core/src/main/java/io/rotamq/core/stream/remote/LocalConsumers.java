@@ -139,7 +139,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         // Each announcement makes the leaders rebalance, so all but the last wait for the tick.
         heldChanged |= !held.isEmpty() && held.remove(item);
         changed |= (heldChanged && held.isEmpty()) || (stopped && inFlight.isEmpty());
-        boolean shutdown = stopped && result.kind() == JobResult.Kind.LOST;
+        boolean shutdown =
+                stopped && (result.kind() == JobResult.Kind.LOST || result.isAmongOthers());
         feedbackFor(item.leader())
                 .settlements()
                 .add(item.settlement(shutdown ? JobResult.Kind.RETURNED.result() : result));
