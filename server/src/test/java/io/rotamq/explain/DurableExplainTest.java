@@ -82,7 +82,7 @@ class DurableExplainTest {
         for (int i = 0; i < 2; i++) {
             client.send(AckPacket.puback(client.delivery().packetId()).code(0x80));
         }
-        List<JsonNode> events = operator.finish(trace, "drop", 1);
+        List<JsonNode> events = operator.finish(trace, "dead_letter", 1);
         assertThat(rows(events, "type", "attempt", "copy"))
                 .containsExactly(
                         "publish",
@@ -94,9 +94,9 @@ class DurableExplainTest {
                         "send 2 redispatch",
                         "ack",
                         "return",
-                        "drop");
+                        "dead_letter 2");
         assertThat(row(events.getLast(), "reason", "client", "topic", "message"))
-                .matches("max_attempts c retried/1 retried/[01]/0");
+                .matches("rejected c retried/1 retried/[01]/0");
     }
 
     @Test

@@ -113,6 +113,37 @@ class DeadLetterStoreTest {
     }
 
     @Test
+    void aPlainGroupThatEndsKeepsItsDeadJobUntilTheDiskHasRoom() {
+        world.node.deadLetterStore().enable(1 << 20);
+        StreamClient worker = world.consumer("w", 10);
+        world.publish(1, "k");
+        world.store.setFreeBytes(0);
+
+        worker.reject(worker.unanswered.getFirst(), "dead");
+        worker.kill();
+        world.pass(3_000);
+        assertThat(world.node.streams().catalog().streams()).isEmpty();
+        world.store.setFreeBytes(1_000);
+        world.pass(3_000);
+
+        assertThat(letters().count(StreamWorld.GROUP)).isOne();
+        assertThat(world.node.memoryUsed()).isZero();
+    }
+
+    @Test
+    void aResultThatIsNotUnderstoodIsARetry() {
+        StreamClient worker = world.consumer("w", 10);
+        world.publish(1, "k");
+
+        for (String result : List.of("deda", "done", "retry soon")) {
+            worker.reject(worker.unanswered.getFirst(), result);
+            world.pass(1_000);
+        }
+
+        assertThat(worker.seen).hasSize(4);
+    }
+
+    @Test
     void noSubscriberSeesItsLettersAndItDeclaresNothingElse() {
         world.node.deadLetterStore().enable(1 << 20);
         world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));

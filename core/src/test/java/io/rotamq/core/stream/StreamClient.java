@@ -21,6 +21,7 @@ import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.UserProperties;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -209,6 +210,16 @@ final class StreamClient implements Connection {
                         delivery.packetId(),
                         positive ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR,
                         Details.NONE));
+    }
+
+    /** Gives a result in a negative PUBACK. */
+    void reject(Seen delivery, String result) {
+        unanswered.remove(delivery);
+        client.receive(
+                new Puback(
+                        delivery.packetId(),
+                        ReasonCode.UNSPECIFIED_ERROR,
+                        new Details(null, List.of(new UserProperty("rotamq-settle", result)))));
     }
 
     void cut() {
