@@ -50,6 +50,7 @@
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.82.0</grpc.version>
     <helidon.version>4.5.0</helidon.version>
+    <httpclient.version>5.6.4</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jctools.version>4.0.5</jctools.version>
@@ -246,6 +247,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
