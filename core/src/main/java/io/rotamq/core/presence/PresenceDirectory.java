@@ -2,6 +2,7 @@ package io.rotamq.core.presence;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.presence.PresenceRecord.Holder;
 import io.rotamq.core.registry.Registry;
@@ -30,6 +31,13 @@ public final class PresenceDirectory implements Registry.Watcher {
 
     private final Map<String, Holder> holders = new ConcurrentHashMap<>();
     private final Set<Long> activeSerials = ConcurrentHashMap.newKeySet();
+
+    /** By serial, why the next event of a record is deferred. */
+    private final Map<Long, DropReason> deferrals = new ConcurrentHashMap<>();
+
+    /** The serials of deferred records that another process has taken over. */
+    private final Set<Long> superseded = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong serials = new AtomicLong();
     private volatile long base;
     private volatile long baseRevision = Registry.ABSENT;
@@ -153,6 +161,9 @@ public final class PresenceDirectory implements Registry.Watcher {
                             : holders.put(clientId, PresenceRecord.parse(entry).holder());
             if (entry != null && before != null) {
                 disturbances.incrementAndGet();
+                if (deferral(before) != null && !before.equals(holders.get(clientId))) {
+                    superseded.add(before.serial());
+                }
             }
         } else if (RegistryKey.parse(key) instanceof RegistryKey.OfNode) {
             disturbances.incrementAndGet();
@@ -200,6 +211,25 @@ public final class PresenceDirectory implements Registry.Watcher {
 
     void release(Holder holder) {
         activeSerials.remove(holder.serial());
+        deferrals.remove(holder.serial());
+        superseded.remove(holder.serial());
+    }
+
+    void defer(Holder holder, DropReason why) {
+        deferrals.put(holder.serial(), why);
+    }
+
+    void undefer(Holder holder) {
+        deferrals.remove(holder.serial());
+    }
+
+    /** Null unless the record is this process's and its next event is deferred. */
+    @Nullable DropReason deferral(Holder holder) {
+        return isOwn(holder) ? deferrals.get(holder.serial()) : null;
+    }
+
+    boolean isSuperseded(Holder holder) {
+        return superseded.contains(holder.serial());
     }
 
     boolean isOwn(Holder holder) {

@@ -1,6 +1,8 @@
 package io.rotamq.core.presence;
 
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.presence.PresenceRecord.Holder;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.strategy.Publisher;
@@ -35,8 +37,17 @@ public final class PresentConnection {
     /** Set from the end of {@code connected} until the connection ends or loses its record. */
     private @Nullable PresenceRecord announced;
 
+    /** Set until {@code connected} is committed. */
+    private @Nullable Announcement announcing;
+
+    /** Why it was let in without a record, while that of its predecessor is deferred. */
+    private @Nullable DropReason unrecorded;
+
     private long revision;
     private @Nullable String closeReason;
+    private long closedAt;
+
+    private record Announcement(PresenceRecord record, PendingEvent event) {}
 
     PresentConnection(ShardPresence shard, ConnectionEvent event, Publisher publisher) {
         this.shard = shard;
@@ -48,7 +59,8 @@ public final class PresentConnection {
     /**
      * Publishes {@code connected} after the previous connection's {@code disconnected}.
      *
-     * @param then told whether that was committed in time, unless the connection closes first
+     * @param then told whether that was committed or deferred in time, unless the connection closes
+     *     first
      */
     public void open(Consumer<Boolean> then) {
         opened = then;
@@ -59,8 +71,37 @@ public final class PresentConnection {
 
     public void close(String reason) {
         closeReason = reason;
+        closedAt = shard.loop.clock().wallMillis();
         opened = null;
+        if (unrecorded != null) {
+            countDropped(unrecorded);
+        }
+        withdrawIfCrowded();
         end(reason, () -> {});
+    }
+
+    /** A connection that came and went unannounced leaves no consumer wrong. */
+    private void withdrawIfCrowded() {
+        Announcement pending = announcing;
+        DropReason why = pending == null ? null : directory.deferral(pending.record().holder());
+        if (pending != null
+                && why != null
+                && closeReason != null
+                && pending.event().withdrawIfCrowded()) {
+            announcing = null;
+            countDropped(why);
+            shard.delete(pending.record(), revision, () -> {});
+        }
+    }
+
+    private void countDropped(DropReason why) {
+        shard.loop
+                .meter()
+                .drop(
+                        why,
+                        2,
+                        LogSubject.of("client", event.clientId()),
+                        "presence events of a connection");
     }
 
     /** Any thread. Begins anew if its node was presumed dead, or the registry lost its data. */
@@ -127,6 +168,10 @@ public final class PresentConnection {
         Holder holder = present == null ? null : PresenceRecord.parse(present).holder();
         if (present == null || holder == null || closeReason != null) {
             attempt();
+        } else if (directory.deferral(holder) != null) {
+            unrecorded = directory.deferral(holder);
+            answer(true);
+            awaitDeferred(holder);
         } else if (directory.isAbandoned(holder)) {
             shard.recover(present, NODE_LOST, () -> retry(0));
         } else if (opened != null
@@ -142,20 +187,42 @@ public final class PresentConnection {
         shard.loop.schedule(shard.loop.now() + millis, this::attempt);
     }
 
+    /** Asks the registry again only once the predecessor's event is out. */
+    private void awaitDeferred(Holder predecessor) {
+        if (closeReason == null && directory.deferral(predecessor) != null) {
+            shard.loop.schedule(shard.loop.now() + RETRY_MILLIS, () -> awaitDeferred(predecessor));
+        } else {
+            attempt();
+        }
+    }
+
     private void announce(PresenceRecord record, long created) {
-        shard.connected(
-                event,
-                record.base() + created,
-                publisher,
+        unrecorded = null;
+        revision = created;
+        Runnable deferred =
                 () -> {
-                    announced = record;
-                    revision = created;
-                    directory.connections.put(record, () -> renewIfLost(record, created));
-                    if (closeReason != null) {
-                        end(closeReason, () -> {});
-                    }
+                    withdrawIfCrowded();
                     answer(true);
-                });
+                };
+        PendingEvent pending =
+                shard.connected(
+                        record,
+                        record.base() + created,
+                        publisher,
+                        () -> announced(record, created),
+                        deferred);
+        announcing = new Announcement(record, pending);
+        pending.attempt();
+    }
+
+    private void announced(PresenceRecord record, long created) {
+        announcing = null;
+        announced = record;
+        directory.connections.put(record, () -> renewIfLost(record, created));
+        if (closeReason != null) {
+            end(closeReason, () -> {});
+        }
+        answer(true);
     }
 
     private void end(String reason, Runnable then) {
@@ -163,7 +230,13 @@ public final class PresentConnection {
         if (record != null) {
             announced = null;
             directory.connections.remove(record);
-            shard.finish(record, revision, record.base() + revision, reason, publisher, then);
+            long at = closeReason == null ? shard.loop.clock().wallMillis() : closedAt;
+            shard.finish(
+                    record,
+                    revision,
+                    event.disconnected(record.base() + revision, reason, at),
+                    publisher,
+                    then);
         }
     }
 

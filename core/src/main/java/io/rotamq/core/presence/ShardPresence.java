@@ -6,7 +6,6 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.presence.PresenceRecord.Holder;
 import io.rotamq.core.publish.PublishPipeline;
-import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
@@ -20,19 +19,18 @@ public final class ShardPresence {
 
     private static final long RETRY_MILLIS = 1_000;
 
-    /** A refused event is published again for about so many seconds. */
-    private static final int MAX_ATTEMPTS = 60;
-
     private static final EventType NOT_RECORDED = EventType.warning("presence_not_recorded");
 
     final EventLoop loop;
     final PresenceDirectory directory;
-    private final PublishPipeline pipeline;
+    final PublishPipeline pipeline;
+    final DeferredEvents deferred;
 
     public ShardPresence(EventLoop loop, PublishPipeline pipeline, PresenceDirectory directory) {
         this.loop = loop;
         this.pipeline = pipeline;
         this.directory = directory;
+        this.deferred = new DeferredEvents(loop);
     }
 
     /** A connection that is about to be accepted; its events are published as {@code publisher}. */
@@ -51,7 +49,10 @@ public final class ShardPresence {
                 publisher);
     }
 
-    /** Takes over a record and publishes both its events, since either may be missing. */
+    /**
+     * Takes over a record and publishes both its events, since either may be missing. The action
+     * runs once, when that is done or deferred.
+     */
     void recover(Registry.Entry entry, String reason, Runnable then) {
         PresenceRecord found = PresenceRecord.parse(entry);
         Holder holder = directory.acquire();
@@ -63,37 +64,66 @@ public final class ShardPresence {
                     directory.release(holder);
                     then.run();
                 };
+        Runnable once = once(then);
+        long now = loop.clock().wallMillis();
         write(
                 new Registry.Write(entry.key(), claimed.encode(), entry.revision(), false),
-                revision ->
-                        connected(
-                                found.event(),
-                                number,
-                                publisher,
-                                () -> finish(claimed, revision, number, reason, publisher, then)),
+                revision -> {
+                    Runnable finish =
+                            () ->
+                                    finish(
+                                            claimed,
+                                            revision,
+                                            found.event().disconnected(number, reason, now),
+                                            publisher,
+                                            once);
+                    connected(claimed, number, publisher, finish, once).attempt();
+                },
                 _ -> giveUp.run(),
                 giveUp);
     }
 
-    void connected(ConnectionEvent event, long number, Publisher publisher, Runnable then) {
-        publish(event.topic("connected"), event.connected(number), publisher, 1, then);
+    PendingEvent connected(
+            PresenceRecord record,
+            long number,
+            Publisher publisher,
+            Runnable published,
+            Runnable onDeferred) {
+        ConnectionEvent event = record.event();
+        Publish publish = publish(event.topic("connected"), event.connected(number));
+        return new PendingEvent(this, record.holder(), publish, publisher, published, onDeferred);
     }
 
-    /** Publishes {@code disconnected}, and then deletes the record of that revision. */
+    /**
+     * Publishes {@code disconnected}, and then deletes the record of that revision. The action runs
+     * once, when that is done or deferred.
+     */
     void finish(
             PresenceRecord record,
             long revision,
-            long number,
-            String reason,
+            byte[] payload,
             Publisher publisher,
             Runnable then) {
-        ConnectionEvent event = record.event();
-        publish(
-                event.topic("disconnected"),
-                event.disconnected(number, reason, loop.clock().wallMillis()),
-                publisher,
-                1,
-                () -> delete(record, revision, then));
+        Runnable once = once(then);
+        Publish publish = publish(record.event().topic("disconnected"), payload);
+        new PendingEvent(
+                        this,
+                        record.holder(),
+                        publish,
+                        publisher,
+                        () -> delete(record, revision, once),
+                        once)
+                .attempt();
+    }
+
+    private static Runnable once(Runnable action) {
+        boolean[] done = {false};
+        return () -> {
+            if (!done[0]) {
+                done[0] = true;
+                action.run();
+            }
+        };
     }
 
     void delete(PresenceRecord record, long revision, Runnable then) {
@@ -146,47 +176,8 @@ public final class ShardPresence {
                 });
     }
 
-    private void publish(
-            TopicName topic, byte[] payload, Publisher publisher, int attempt, Runnable then) {
+    private Publish publish(TopicName topic, byte[] payload) {
         int qos = Math.min(1, loop.settings().protocol().maximumQos());
-        Consumer<PublishResult.Refused> refused =
-                why -> {
-                    if (attempt < (lacksRoom(why) ? 2 : MAX_ATTEMPTS)) {
-                        loop.schedule(
-                                loop.now() + RETRY_MILLIS,
-                                () -> publish(topic, payload, publisher, attempt + 1, then));
-                    } else {
-                        loop.meter()
-                                .drop(
-                                        why.dropReason(),
-                                        1,
-                                        LogSubject.of("client", publisher.clientId()),
-                                        "presence event " + topic);
-                        then.run();
-                    }
-                };
-        switch (pipeline.publish(
-                new Publish(topic, payload, qos, false, false, 0, -1, Publish.NO_PROPERTIES),
-                publisher)) {
-            case PublishResult.Refused why -> refused.accept(why);
-            case PublishResult.Accepted accepted ->
-                    accepted.whenSettled(
-                            () -> {
-                                if (accepted.hasFailed()) {
-                                    refused.accept(PublishResult.Refused.STORE_FAILED);
-                                } else {
-                                    then.run();
-                                }
-                            });
-        }
-    }
-
-    /** Only consumers make room, and their logins must not wait for it. */
-    private boolean lacksRoom(PublishResult.Refused why) {
-        return switch (why) {
-            case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL -> true;
-            case NO_QUORUM, STORE_FAILED, STREAM_UNAVAILABLE ->
-                    !loop.storage().canStore() && !loop.storage().isUnavailable();
-        };
+        return new Publish(topic, payload, qos, false, false, 0, -1, Publish.NO_PROPERTIES);
     }
 }

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,7 +109,106 @@ class PresenceSimulationTest {
         world.pass(3_000);
 
         assertThat(worker.connected).isTrue();
-        assertThat(world.node.dropped(DropReason.STORAGE)).isEqualTo(1);
+        assertThat(world.node.dropped(DropReason.STORAGE)).isZero();
+    }
+
+    @ParameterizedTest(name = "crash meanwhile: {0}")
+    @ValueSource(booleans = {false, true})
+    void theEventsOfAFullDiskComeOnceThereIsRoom(boolean crash) {
+        StreamWorld world = standalone();
+        declare(world);
+        List<StreamClient> leaving =
+                Stream.of("a", "b", "back").map(id -> world.connect(id, 1, 0)).toList();
+        world.pass(500);
+        assertThat(online(world.read(StreamWorld.STREAM, 0), false)).hasSize(3);
+        world.store.setFreeBytes(0);
+
+        leaving.forEach(StreamClient::cut);
+        StreamClient brief = world.connect("brief", 1, 0);
+        world.pass(3_000);
+        brief.cut();
+        List<StreamClient> coming =
+                Stream.of("c", "back").map(id -> world.connect(id, 1, 0)).toList();
+        world.pass(90_000);
+        assertThat(coming).allMatch(each -> each.connected && !each.closed);
+        if (crash) {
+            world.crash();
+        }
+        world.store.setFreeBytes(Long.MAX_VALUE);
+        world.pass(5_000);
+
+        assertThat(online(world.read(StreamWorld.STREAM, 0), crash))
+                .isEqualTo(crash ? Set.of() : Set.of("c", "back"));
+        assertThat(world.node.dropped(DropReason.STORAGE)).isZero();
+    }
+
+    @Test
+    void ofManyConnectionsThatComeAndGoDuringAGapOnlySomeAreKept() {
+        StreamWorld world = standalone();
+        declare(world);
+        StreamClient leaving = world.connect("leaving", 1, 0);
+        world.store.setFreeBytes(0);
+
+        for (int round = 0; round < 16; round++) {
+            List<StreamClient> brief = new ArrayList<>();
+            for (int i = 0; i < 500; i++) {
+                brief.add(world.connect(round + "-" + i, 1, 0));
+            }
+            world.pass(2_500);
+            brief.forEach(StreamClient::cut);
+        }
+        leaving.cut();
+        world.connect("staying", 1, 0);
+        world.pass(3_000);
+        long dropped = world.node.dropped(DropReason.STORAGE);
+        world.store.setFreeBytes(Long.MAX_VALUE);
+        world.pass(10_000);
+
+        List<StreamRecord> events = world.read(StreamWorld.STREAM, 0);
+        assertThat(online(events, false)).containsExactly("staying");
+        assertThat(dropped).isPositive().isEqualTo(2 * 8_000 + 3 - events.size());
+    }
+
+    @ParameterizedTest(name = "cluster: {0}")
+    @ValueSource(booleans = {false, true})
+    void theTruthIsRestoredAfterGapsAmidReconnectsAndCrashes(boolean cluster) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            StreamWorld world = cluster ? cluster(random) : standalone();
+            declare(world);
+            List<StreamClient> devices = new ArrayList<>();
+            for (int step = 0; step < 150; step++) {
+                if (step % 15 == 0) {
+                    setFreeBytes(world, step / 15 % 2 == 0 ? Long.MAX_VALUE : 0);
+                }
+                act(world, random, devices, seed % 2 > 0);
+                world.pass(random.nextInt(700));
+            }
+            setFreeBytes(world, Long.MAX_VALUE);
+            world.pass(30_000);
+
+            // During a gap, a client's messages can precede its event.
+            List<StreamRecord> events =
+                    world.read(StreamWorld.STREAM, 0).stream()
+                            .filter(each -> each.topic().startsWithDollar())
+                            .toList();
+            assertThat(online(events, true)).as("seed %d", seed).isEqualTo(truth(devices));
+        }
+    }
+
+    private static void setFreeBytes(StreamWorld world, long bytes) {
+        if (world instanceof StreamCluster nodes) {
+            nodes.instances.values().forEach(each -> each.disk.setFreeBytes(bytes));
+        } else {
+            world.store.setFreeBytes(bytes);
+        }
+    }
+
+    private static Set<String> truth(List<StreamClient> devices) {
+        return devices.stream()
+                .filter(each -> each.connected && !each.closed)
+                .map(each -> each.id)
+                .collect(Collectors.toSet());
     }
 
     private static void declare(StreamWorld world) {
@@ -155,12 +255,7 @@ class PresenceSimulationTest {
         }
         world.pass(30_000);
 
-        Set<String> truth =
-                devices.stream()
-                        .filter(each -> each.connected && !each.closed)
-                        .map(each -> each.id)
-                        .collect(Collectors.toSet());
-        assertThat(online(world.read(StreamWorld.STREAM, 0), crashes)).isEqualTo(truth);
+        assertThat(online(world.read(StreamWorld.STREAM, 0), crashes)).isEqualTo(truth(devices));
     }
 
     private static void act(
