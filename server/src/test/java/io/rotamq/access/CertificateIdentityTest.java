@@ -265,4 +265,21 @@ class CertificateIdentityTest {
                         .formatted(port, backend));
         return SystemServer.start(directory, port, "haproxy", "-db", "-f", "haproxy.cfg");
     }
+
+    @Test
+    void aHookCanBeSentTheWholeCertificate() throws Exception {
+        try (HookService service = new HookService()) {
+            broker.reload(
+                    YAML
+                            + "\nsecurity.http.login: {url: '%s', body: '{\"pem\": \"${cert_pem}\"}'}"
+                                    .formatted(service.url()));
+
+            device("d1", "whole");
+
+            assertThat(service.requests.getFirst().field("pem"))
+                    .isEqualTo(
+                            Files.readString(directory.resolve("d1.pem"))
+                                    .replaceAll("-----.*-----|\\s", ""));
+        }
+    }
 }

@@ -19,10 +19,13 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JWT keys from a URL, and rules from a token. */
 @Timeout(120)
@@ -48,12 +51,14 @@ class RemoteKeysTest {
     }
 
     private static String token(ECKey key, String claims) throws JOSEException {
+        return sign(key, "{'sub': 'ann', 'exp': 4102444800" + claims + "}");
+    }
+
+    private static String sign(ECKey key, String payload) throws JOSEException {
         JWSObject token =
                 new JWSObject(
                         new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
-                        new Payload(
-                                ("{'sub': 'ann', 'exp': 4102444800" + claims + "}")
-                                        .replace('\'', '"')));
+                        new Payload(payload.replace('\'', '"')));
         token.sign(new ECDSASigner(key));
         return token.serialize();
     }
@@ -90,6 +95,7 @@ class RemoteKeysTest {
             broker.reload(yaml);
             await().until(() -> provider.requests.size() > before);
             assertThat(broker.login(with(first, ""))).isZero();
+            await().until(() -> broker.login(with(second, "")) == 0x88);
             connected.ping();
 
             publish(second);
@@ -118,6 +124,52 @@ class RemoteKeysTest {
                     .containsExactly(0, 0x87);
             assertThat(broker.login(with(first, ", 'acl': [{'permission': 'perhaps'}]")))
                     .isEqualTo(0x86);
+        }
+    }
+
+    @Test
+    void theConditionsInATokensRulesAreJudgedForEachOfItsClients() throws Exception {
+        publish(first);
+        String token =
+                token(
+                        first,
+                        ", 'acl': [{'permission': 'allow', 'action': 'all', 'topics': ['t'],"
+                                + " 'clientid_re': '^in'}]");
+        try (ConfiguredBroker broker =
+                new ConfiguredBroker(directory, yaml("security.jwt.acl-claim: acl"))) {
+            SubscribePacket subscribe = SubscribePacket.id(1).filter("t", 0);
+
+            assertThat(
+                            Stream.of("inside", "outside")
+                                    .map(
+                                            id ->
+                                                    broker.client(
+                                                                    ConnectPacket.v5(id)
+                                                                            .credentials(
+                                                                                    "jwt", token))
+                                                            .trySubscribe(subscribe)
+                                                            .code()))
+                    .containsExactly(0, 0x87);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sub", "user_id"})
+    void aNumberIsANameInAnyClaim(String claim) throws Exception {
+        publish(first);
+        String settings =
+                "security.jwt: {username-claim: %s, issuer: '7', audience: '99999999999999999999'}"
+                        .formatted(claim);
+        String token =
+                sign(
+                        first,
+                        "{'%s': 12345678901234567890, 'iss': 7, 'aud': [99999999999999999999], 'exp': 4102444800}"
+                                .formatted(claim));
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, yaml(settings))) {
+            broker.client(ConnectPacket.v5("c").credentials("jwt", token));
+
+            assertThat(broker.json("clients show c").path("username").asString())
+                    .isEqualTo("12345678901234567890");
         }
     }
 

@@ -3,6 +3,7 @@ package io.rotamq.core.client;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param chain the certificate, then its issuers, sent or configured; empty if a proxy verified it
  * @param validUntil when the first certificate of the chain expires, in milliseconds since the
  *     epoch: 0 once its CA is no longer trusted, and {@link Long#MAX_VALUE} if a proxy verified it
+ * @param base64 the certificate in DER, as between the lines of a PEM file; empty if a proxy
+ *     verified it
  */
 public record PeerCertificate(
         @Nullable String commonName,
@@ -20,7 +23,8 @@ public record PeerCertificate(
         @Nullable String dnsName,
         @Nullable String uri,
         List<Serial> chain,
-        LongSupplier validUntil) {
+        LongSupplier validUntil,
+        Supplier<String> base64) {
     /** Identifies a certificate in a revocation list; the issuer's name is in canonical form. */
     public record Serial(String issuer, BigInteger number) {}
 }

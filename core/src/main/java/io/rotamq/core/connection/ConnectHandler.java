@@ -91,7 +91,9 @@ public final class ConnectHandler {
             refuse(connect, client, code, reason);
             return;
         }
-        Identity identity = identify(connect, (Authenticator.Result.Accepted) result, info);
+        Identity identity =
+                authenticator.resolveRules(
+                        identify(connect, (Authenticator.Result.Accepted) result, info));
         Authenticator.Result.Refused restriction = authenticator.restriction(identity);
         if (restriction != null) {
             refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());

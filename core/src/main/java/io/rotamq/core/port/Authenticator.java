@@ -13,6 +13,14 @@ public interface Authenticator {
 
     Result authenticate(Connect connect, ConnectionInfo info);
 
+    /**
+     * The client with only those rules of its login that apply to its names and its connection,
+     * which then mean the same wherever they are stored.
+     */
+    default Identity resolveRules(Identity client) {
+        return client;
+    }
+
     /** Whether a client that was accepted earlier still has access, its password aside. */
     default Result reauthenticate(Identity client) {
         return Result.ACCEPTED;

@@ -66,6 +66,8 @@ public final class Logging {
         for (String library : List.of("io.grpc", "io.helidon", "io.netty")) {
             context.getLogger(library).setLevel(level.equals(Level.INFO) ? Level.WARN : level);
         }
+        // At debug it would print the requests to hooks, with their passwords.
+        context.getLogger("org.apache.hc").setLevel(Level.ERROR);
         // Ratis warns of each failed call to a node that is down; health reports that once.
         context.getLogger("org.apache.ratis")
                 .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.ERROR : Level.INFO);

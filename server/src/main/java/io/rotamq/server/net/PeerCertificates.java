@@ -10,8 +10,10 @@ import io.rotamq.formats.tls.DistinguishedNames;
 import io.rotamq.server.tls.ClientAuthorities;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,7 +48,16 @@ final class PeerCertificates {
                         .distinct()
                         .map(PeerCertificates::serial)
                         .toList(),
-                () -> authorities.validUntil(presented));
+                () -> authorities.validUntil(presented),
+                () -> base64(own));
+    }
+
+    private static String base64(X509Certificate certificate) {
+        try {
+            return Base64.getEncoder().encodeToString(certificate.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a received certificate has an encoding", e);
+        }
     }
 
     /** Null unless the proxy was shown a certificate and verified it. */
@@ -57,7 +68,13 @@ final class PeerCertificates {
                     && (tls.isPP2ClientCertConn() || tls.isPP2ClientCertSess())
                     && tls.verify() == 0) {
                 return new PeerCertificate(
-                        commonName(tls), null, null, null, List.of(), () -> Long.MAX_VALUE);
+                        commonName(tls),
+                        null,
+                        null,
+                        null,
+                        List.of(),
+                        () -> Long.MAX_VALUE,
+                        () -> "");
             }
         }
         return null;

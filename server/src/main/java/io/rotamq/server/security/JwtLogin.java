@@ -80,9 +80,10 @@ final class JwtLogin {
     /** The verdict on a token, which is quick once {@link #prepare} has finished. */
     Result verify(String token) {
         Result result = verifier.verify(token);
-        return result.equals(JwtVerifier.UNKNOWN_KEY) && remote != null && remote.keys() == null
+        return result.equals(JwtVerifier.UNKNOWN_KEY) && remote != null && remote.isUnavailable()
                 ? new Result.Refused(
-                        ReasonCode.SERVER_UNAVAILABLE, "the JWT keys have not been fetched yet")
+                        ReasonCode.SERVER_UNAVAILABLE,
+                        "the JWT keys cannot be fetched, and none known verifies the token")
                 : result;
     }
 

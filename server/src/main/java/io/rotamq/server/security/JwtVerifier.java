@@ -101,7 +101,7 @@ final class JwtVerifier {
             SignedJWT jwt = SignedJWT.parse(token);
             for (JwtKey key : keys) {
                 if (key.verifies(jwt)) {
-                    return checkClaims(jwt.getJWTClaimsSet(), key);
+                    return checkClaims(JwtClaims.of(jwt), key);
                 }
             }
             return new Verdict(UNKNOWN_KEY, Long.MIN_VALUE, Long.MAX_VALUE);

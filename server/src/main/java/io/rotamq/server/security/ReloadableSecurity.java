@@ -16,6 +16,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.security.external.RuleResolver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -44,6 +45,7 @@ public final class ReloadableSecurity
                     Thread.ofPlatform().name("rotamq-users-file").daemon().factory());
     private final boolean filtersDeliveries;
     private final Function<Identity, Result.@Nullable Refused> bans;
+    private final RuleResolver rules = new RuleResolver();
     private volatile Snapshot current;
     private final AtomicLong reloads = new AtomicLong();
     private volatile Runnable onChange = () -> {};
@@ -170,6 +172,11 @@ public final class ReloadableSecurity
     @Override
     public Result authenticate(Connect connect, ConnectionInfo info) {
         return current.security().authenticator().authenticate(connect, info);
+    }
+
+    @Override
+    public Identity resolveRules(Identity client) {
+        return rules.resolve(client);
     }
 
     @Override

@@ -4,11 +4,10 @@ import io.rotamq.server.config.settings.JwtSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.security.external.HttpCaller;
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ final class RemoteKeySet {
 
     private final JwtSettings settings;
     private final HttpCaller http;
-    private final HttpRequest request;
+    private final HttpCaller.Request request;
 
     private volatile @Nullable Fetched fetched;
 
@@ -47,7 +46,8 @@ final class RemoteKeySet {
     RemoteKeySet(SecuritySettings security, @Nullable RemoteKeySet previous) throws IOException {
         this.settings = security.jwt();
         this.http = new HttpCaller(security.http(), MAX_BYTES);
-        this.request = HttpRequest.newBuilder(HttpCaller.url(KEY, settings.jwksUrl())).build();
+        this.request =
+                new HttpCaller.Request(HttpCaller.url(KEY, settings.jwksUrl()), Map.of(), null);
         Fetched earlier =
                 previous == null || !previous.request.uri().equals(request.uri())
                         ? null
@@ -61,6 +61,11 @@ final class RemoteKeySet {
     @Nullable List<JwtKey> keys() {
         Fetched now = fetched;
         return now == null ? null : now.keys().keys();
+    }
+
+    /** Whether the provider may have keys that are not known here. */
+    synchronized boolean isUnavailable() {
+        return fetched == null || lastError != null;
     }
 
     /** Starts a fetch if the refresh interval has passed. */
@@ -88,9 +93,9 @@ final class RemoteKeySet {
     private boolean fetch() {
         String error = null;
         try {
-            HttpResponse<byte[]> response = http.call(request);
-            if (response.statusCode() != 200) {
-                throw new IOException("status " + response.statusCode());
+            HttpCaller.Response response = http.call(request);
+            if (response.status() != 200) {
+                throw new IOException("status " + response.status());
             }
             use(new String(response.body(), StandardCharsets.UTF_8));
         } catch (IOException e) {
@@ -106,7 +111,10 @@ final class RemoteKeySet {
             JwtKeySet keys = JwtKeySet.parse(text, KEY, settings);
             fetched = new Fetched(text, keys);
             keys.skipped().forEach(message -> LOG.warn("{}", message));
-            LOG.info("Fetched {} JWT keys from {}", keys.keys().size(), request.uri().getHost());
+            LOG.info(
+                    "Fetched {} JWT keys from {}",
+                    keys.keys().size(),
+                    request.uri().getAuthority());
         }
     }
 
@@ -117,7 +125,10 @@ final class RemoteKeySet {
                         + (error != null && RETRY.compareTo(interval) < 0 ? RETRY : interval)
                                 .toNanos();
         if (error != null && !Objects.equals(error, lastError)) {
-            LOG.warn("The JWT keys of {} stay as they were: {}", request.uri().getHost(), error);
+            LOG.warn(
+                    "The JWT keys of {} stay as they were: {}",
+                    request.uri().getAuthority(),
+                    error);
         }
         lastError = error;
     }

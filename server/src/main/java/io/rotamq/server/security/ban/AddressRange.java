@@ -1,13 +1,15 @@
 package io.rotamq.server.security.ban;
 
+import io.rotamq.mqtt.Internal;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** An IP address with a prefix length. Nothing here looks a name up. */
-record AddressRange(InetAddress address, int prefix) {
+@Internal
+public record AddressRange(InetAddress address, int prefix) {
     /** Reads {@code 10.1.2.3}, {@code 10.1.0.0/16} or the like in IPv6; null if it is neither. */
-    static @Nullable AddressRange parse(String text) {
+    public static @Nullable AddressRange parse(String text) {
         String[] parts = text.strip().split("/", -1);
         // The JDK would also take 10.1 for 10.0.0.1.
         if (parts.length > 2 || !parts[0].matches(".*:.*|[0-9]+(\\.[0-9]+){3}")) {
@@ -21,6 +23,11 @@ record AddressRange(InetAddress address, int prefix) {
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    public boolean contains(InetAddress other) {
+        return other.getAddress().length == address.getAddress().length
+                && new AddressRange(other, prefix).toString().equals(toString());
     }
 
     /** The one spelling of this range: without host bits, and a single address without a length. */

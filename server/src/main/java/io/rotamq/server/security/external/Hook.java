@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.server.config.settings.HttpSettings;
 import java.io.IOException;
 import java.net.URLDecoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +71,7 @@ final class Hook {
             if (!wanted.getAsBoolean()) {
                 return new Reply.Failure("the client has gone");
             }
-            HttpRequest request = template.request(values);
+            HttpCaller.Request request = template.request(values);
             return request == null ? new Reply.Deny() : read(http.call(request));
         } catch (IOException e) {
             return new Reply.Failure(String.valueOf(e.getMessage()));
@@ -84,8 +82,8 @@ final class Hook {
         }
     }
 
-    private static Reply read(HttpResponse<byte[]> response) throws IOException {
-        int status = response.statusCode();
+    private static Reply read(HttpCaller.Response response) throws IOException {
+        int status = response.status();
         if (status == 204) {
             return new Reply.Allow(JSON.createObjectNode());
         }
@@ -96,20 +94,17 @@ final class Hook {
                     : new Reply.Failure("status " + status);
         }
         JsonNode body = body(response);
-        return switch (body.path("result").stringValue("")) {
+        return switch (body.hasNonNull("result") ? body.path("result").stringValue("") : "ignore") {
             case "allow" -> new Reply.Allow(body);
-            case "deny" -> new Reply.Deny();
-            default -> new Reply.Ignore("its result is not allow");
+            case "ignore" -> new Reply.Ignore("its result is not allow");
+            default -> new Reply.Deny(); // "DENY" or false must not leave it to a wider rule
         };
     }
 
-    private static JsonNode body(HttpResponse<byte[]> response) throws IOException {
+    private static JsonNode body(HttpCaller.Response response) throws IOException {
         String problem = "the answer is not a JSON object or a form";
         try {
-            if (response.headers()
-                    .firstValue("Content-Type")
-                    .orElse("")
-                    .startsWith(RequestTemplate.FORM)) {
+            if (response.contentType().startsWith(RequestTemplate.FORM)) {
                 return form(new String(response.body(), UTF_8));
             }
             if (JSON.readTree(response.body()) instanceof ObjectNode object) {

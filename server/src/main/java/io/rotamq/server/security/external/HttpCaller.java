@@ -1,59 +1,134 @@
 package io.rotamq.server.security.external;
 
 import io.rotamq.formats.tls.PemReader;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.settings.HttpSettings;
 import java.io.IOException;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.io.HttpClientConnectionManager;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
+import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.ssl.SSLContexts;
+import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes blocking HTTP calls that are bounded in time and size and follow no redirect. Its errors
- * never quote a request, which may hold a password. The JDK ends the client's thread once this is
- * unreachable. Thread-safe.
+ * never quote a request, which may hold a password. Its connections close once it is unreachable.
+ * Thread-safe.
+ *
+ * <p>The JDK's client would refuse host names with an underscore, which Compose gives its services,
+ * a {@code Host} header, and a 204 with a length.
  */
 public final class HttpCaller {
-    private final HttpClient http;
+    private static final Cleaner CLEANER = Cleaner.create();
+    private static final Pattern AUTHORITY = Pattern.compile("[\\w-][\\w.-]*(:\\d{1,5})?");
+    private static final Http1Config HEADER_LIMITS =
+            Http1Config.custom().setMaxLineLength(32 * 1024).setMaxHeaderCount(200).build();
+
+    private final CloseableHttpClient http;
     private final Duration timeout;
     private final int maxBytes;
 
+    /** A POST if it has a body, and otherwise a GET. */
+    @Internal
+    public record Request(URI uri, Map<String, String> headers, @Nullable String body) {}
+
+    @Internal
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Response(int status, String contentType, byte[] body) {}
+
     /** Fails if {@code security.http.ca} cannot be used. */
     public HttpCaller(HttpSettings settings, int maxBytes) throws IOException {
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .followRedirects(HttpClient.Redirect.NEVER);
-        // The default pool starts a thread per call in progress, which would crowd out the shards.
-        builder.executor(Thread::startVirtualThread);
-        if (settings.ca() != null) {
-            builder.sslContext(PemReader.trusting(settings.ca()));
-        }
-        this.http = builder.build();
+        CloseableHttpClient client =
+                HttpClients.custom()
+                        .setConnectionManager(connections(settings))
+                        .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+                        .setDefaultRequestConfig(
+                                RequestConfig.custom()
+                                        .setProtocolUpgradeEnabled(false)
+                                        .setAuthenticationEnabled(false)
+                                        .build())
+                        .setUserAgent("RotaMQ")
+                        .disableRedirectHandling()
+                        .disableAutomaticRetries()
+                        .disableCookieManagement()
+                        .disableContentCompression()
+                        .disableConnectionState()
+                        .build();
+        CLEANER.register(this, () -> client.close(CloseMode.IMMEDIATE));
+        this.http = client;
         this.timeout = settings.timeout();
         this.maxBytes = maxBytes;
+    }
+
+    private static HttpClientConnectionManager connections(HttpSettings settings)
+            throws IOException {
+        return PoolingHttpClientConnectionManagerBuilder.create()
+                .setTlsSocketStrategy(
+                        new DefaultClientTlsStrategy(
+                                settings.ca() == null
+                                        ? SSLContexts.createSystemDefault()
+                                        : PemReader.trusting(settings.ca()),
+                                HostnameVerificationPolicy
+                                        .CLIENT, // the JDK's check refuses underscores
+                                new DefaultHostnameVerifier()))
+                .setConnectionFactory(
+                        ManagedHttpClientConnectionFactory.builder()
+                                .http1Config(HEADER_LIMITS)
+                                .build())
+                .setDefaultConnectionConfig(
+                        ConnectionConfig.custom()
+                                .setValidateAfterInactivity(TimeValue.ofMilliseconds(100))
+                                .build())
+                .setMaxConnPerRoute(settings.maxConcurrent())
+                .setMaxConnTotal(settings.maxConcurrent())
+                .build();
     }
 
     /** Parses the URL of the setting {@code key}; the message of a failure is for operators. */
     public static URI url(String key, String text) throws IOException {
         try {
             URI url = new URI(text);
-            if (url.getHost() == null || !String.valueOf(url.getScheme()).matches("(?i)https?")) {
-                throw new IOException(key + ": is not an HTTP or HTTPS URL with a valid host name");
-            }
-            if (url.getUserInfo() != null || url.getFragment() != null) {
+            String authority = Objects.requireNonNullElse(url.getRawAuthority(), "");
+            if (authority.contains("@") || url.getFragment() != null) {
                 throw new IOException(
                         key + ": cannot have credentials before the host, or a fragment");
+            }
+            boolean hasHost = url.getHost() != null || AUTHORITY.matcher(authority).matches();
+            if (!hasHost || !String.valueOf(url.getScheme()).matches("(?i)https?")) {
+                throw new IOException(key + ": is not an HTTP or HTTPS URL with a valid host name");
             }
             return url;
         } catch (URISyntaxException e) {
@@ -62,7 +137,7 @@ public final class HttpCaller {
     }
 
     /** Returns the response of any status. */
-    public HttpResponse<byte[]> call(HttpRequest request) throws IOException {
+    public Response call(Request request) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             try {
@@ -78,24 +153,49 @@ public final class HttpCaller {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted");
+        } finally {
+            Reference.reachabilityFence(this);
         }
     }
 
-    private HttpResponse<byte[]> send(HttpRequest request, long deadline)
+    /**
+     * On a thread of its own, so that one deadline covers the look-up, the handshake and the body.
+     */
+    private Response send(Request request, long deadline)
             throws ExecutionException, TimeoutException, InterruptedException {
-        Future<HttpResponse<byte[]>> response =
-                http.sendAsync(
-                        request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes));
+        String body = request.body();
+        HttpUriRequestBase exchange =
+                new HttpUriRequestBase(body == null ? "GET" : "POST", request.uri());
+        request.headers().forEach(exchange::setHeader);
+        if (body != null) {
+            exchange.setEntity(new ByteArrayEntity(body.getBytes(StandardCharsets.UTF_8), null));
+        }
+        FutureTask<Response> response =
+                new FutureTask<>(() -> http.execute(exchange, answer -> read(answer, exchange)));
+        Thread.startVirtualThread(response);
         try {
             return response.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } finally {
-            response.cancel(true); // closes the connection of an unfinished exchange
+            response.cancel(true); // an interrupt closes the socket of a virtual thread
         }
+    }
+
+    private Response read(ClassicHttpResponse response, HttpUriRequestBase exchange)
+            throws IOException {
+        HttpEntity entity = response.getEntity();
+        byte[] body = entity == null ? new byte[0] : entity.getContent().readNBytes(maxBytes + 1);
+        if (body.length > maxBytes) {
+            exchange.cancel(); // or closing it would read the rest
+            throw new IOException("too large");
+        }
+        String type = entity == null ? null : entity.getContentType();
+        return new Response(response.getCode(), Objects.requireNonNullElse(type, ""), body);
     }
 
     private String describe(@Nullable Throwable failure) {
         return switch (failure) {
-            case ConnectException _ -> "cannot connect";
+            case UnknownHostException _ -> "cannot connect: its host name is unknown";
+            case ConnectException _, NoRouteToHostException _ -> "cannot connect";
             case SSLException _ -> "TLS failed; see security.http.ca";
             case null, default ->
                     "the answer is incomplete, not HTTP, or larger than "

@@ -1,14 +1,17 @@
 package io.rotamq.server.security.external;
 
 import io.rotamq.core.port.Authorizer.Decision;
+import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.TopicPattern;
 import io.rotamq.server.security.external.LoginRules.Malformed;
+import io.rotamq.server.security.external.RuleConditions.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -28,7 +31,11 @@ record LoginRule(
     /** The request's QoS and retain flag are unknown, so a rule with conditions only allows. */
     static final int ANY_QOS = -1;
 
+    /** A stored rule's place in the login's list, if it has moved. */
+    static final String NUMBER = "rotamq_rule";
+
     private static final int EVERY_QOS = 0b111;
+    private static final int MAX_TOPICS = 4_096;
     private static final String LITERAL = "eq ";
     private static final Pattern LEVEL = Pattern.compile("[^/+#]+");
     private static final Pattern ACTION = Pattern.compile("pub(lish)?|sub(scribe)?|all");
@@ -63,27 +70,79 @@ record LoginRule(
         }
     }
 
-    /** Reads a list of rules, or the older object with the topic lists pub, sub and all. */
-    static List<LoginRule> listOf(JsonNode acl, Map<String, String> values) throws Malformed {
+    /** Fails unless it is a list of rules, or the older object with the lists pub, sub and all. */
+    static void validate(JsonNode acl) throws Malformed {
+        RuleConditions conditions = new RuleConditions(Identity.offline("", null));
+        if (listOf(acl, Map.of(), conditions).size() > MAX_TOPICS && acl.isArray()) {
+            throw new Malformed("acl has more than " + MAX_TOPICS + " topics");
+        }
+        for (int i = 0; acl.isArray() && i < acl.size(); i++) {
+            try {
+                conditions.check(acl.path(i));
+            } catch (Malformed e) {
+                throw inRule(i + 1, e);
+            }
+        }
+    }
+
+    /** One for each topic. */
+    static List<LoginRule> listOf(
+            JsonNode acl, Map<String, String> values, RuleConditions conditions) throws Malformed {
+        if (acl.isValueNode()) {
+            throw new Malformed("acl is not a list of rules");
+        }
         List<LoginRule> rules = new ArrayList<>();
+        int number = 1;
         try {
-            if (acl.isArray()) {
-                for (JsonNode rule : acl) {
-                    rules.add(of(rule, rules.size() + 1, values));
+            for (; acl.isArray() && number <= acl.size(); number++) {
+                JsonNode rule = acl.path(number - 1);
+                Outcome outcome = conditions.of(rule);
+                for (JsonNode topic : topicsOf(rule)) {
+                    rules.add(
+                            of(rule, topic, rule.path(NUMBER).asInt(number), values)
+                                    .given(outcome));
                 }
-                return rules;
             }
             for (String action : acl.propertyNames()) {
                 addAllowing(rules, action, acl.path(action), values);
             }
         } catch (Malformed e) {
-            throw new Malformed(
-                    "acl is malformed in rule " + (rules.size() + 1) + ": " + e.getMessage());
-        }
-        if (acl.isValueNode()) {
-            throw new Malformed("acl is not a list of rules");
+            throw inRule(acl.isArray() ? number : rules.size() + 1, e);
         }
         return rules;
+    }
+
+    private static Malformed inRule(int number, Malformed cause) {
+        return new Malformed("acl is malformed in rule " + number + ": " + cause.getMessage());
+    }
+
+    /** EMQX ignores {@code topics} beside {@code topic}; a denial takes both. */
+    static List<JsonNode> topicsOf(JsonNode rule) {
+        JsonNode several = rule.path("topics");
+        boolean hasOne = rule.hasNonNull("topic");
+        if (!several.isArray() || (hasOne && isAllowing(rule))) {
+            return List.of(rule.path("topic"));
+        }
+        return Stream.concat(
+                        hasOne ? Stream.of(rule.path("topic")) : Stream.empty(),
+                        several.valueStream())
+                .toList();
+    }
+
+    static boolean isAllowing(JsonNode rule) {
+        return rule.path("permission").stringValue("").equals("allow");
+    }
+
+    /**
+     * Only sessions of earlier releases store rules with conditions. One that cannot be judged
+     * offline allows no will; subscriptions stay, since the next login checks them before any
+     * delivery.
+     */
+    private LoginRule given(Outcome conditions) {
+        boolean applies = conditions != Outcome.UNMET;
+        boolean toPublishes = conditions == Outcome.MET || (applies && !allows());
+        return new LoginRule(
+                decision, publishes && toPublishes, subscribes && applies, topics, qosMask, retain);
     }
 
     private static void addAllowing(
@@ -104,7 +163,8 @@ record LoginRule(
         }
     }
 
-    private static LoginRule of(JsonNode rule, int number, Map<String, String> values)
+    private static LoginRule of(
+            JsonNode rule, JsonNode topic, int number, Map<String, String> values)
             throws Malformed {
         Decision decision =
                 switch (rule.path("permission").stringValue("")) {
@@ -129,7 +189,7 @@ record LoginRule(
                 decision,
                 !action.startsWith("sub"),
                 !action.startsWith("pub"),
-                Topics.of(rule.path("topic"), values),
+                Topics.of(topic, values),
                 qos,
                 retain);
     }

@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  * is_superuser}.
  */
 public final class LoginRules {
-    private static final String ACL = "acl";
+    static final String ACL = "acl";
     private static final String ATTRIBUTES = "client_attrs";
     private static final String COMMON_NAME = "cert_common_name";
     private static final String SUPERUSER = "is_superuser";
@@ -65,7 +65,7 @@ public final class LoginRules {
             return;
         }
         otherwise = acl.isObject() ? UNLISTED : null;
-        rules.addAll(LoginRule.listOf(acl, values));
+        rules.addAll(LoginRule.listOf(acl, values, new RuleConditions(client)));
     }
 
     private LoginRules() {
@@ -85,7 +85,7 @@ public final class LoginRules {
             stored.set(ATTRIBUTES, body.path(ATTRIBUTES));
         }
         if (body.hasNonNull(ACL)) {
-            LoginRule.listOf(body.path(ACL), Map.of());
+            LoginRule.validate(body.path(ACL));
             stored.set(ACL, body.path(ACL));
             if (request.containsKey(COMMON_NAME)) {
                 stored.put(COMMON_NAME, request.get(COMMON_NAME));

@@ -1,7 +1,9 @@
 package io.rotamq.server.security.external;
 
+import io.netty.util.NetUtil;
 import io.rotamq.core.client.PeerCertificate;
 import io.rotamq.core.port.ConnectionInfo;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** EMQX's {@code ${name}} placeholders, and their values for one client. */
 final class Placeholders {
     static final String ATTRIBUTE = "client_attrs.";
+
+    /** Too long for the default requests. */
+    static final String CERTIFICATE = "cert_pem";
 
     /** The fields of a default login request. */
     static final List<String> LOGIN =
@@ -58,7 +63,7 @@ final class Placeholders {
         String address = connection.remoteAddress();
         values.put("clientid", clientId);
         values.put("username", Objects.requireNonNullElse(username, ""));
-        values.put("peerhost", connection.host());
+        values.put("peerhost", compressed(connection.host()));
         values.put("peerport", address.substring(address.lastIndexOf(':') + 1));
         values.put("listener", connection.listener());
         values.put("zone", "default");
@@ -68,8 +73,15 @@ final class Placeholders {
             values.put("cert_subject", Objects.requireNonNullElse(certificate.subject(), ""));
             values.put(
                     "cert_common_name", Objects.requireNonNullElse(certificate.commonName(), ""));
+            values.put(CERTIFICATE, certificate.base64().get());
         }
         return values;
+    }
+
+    /** An IPv6 address in the form of RFC 5952. */
+    private static String compressed(String host) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        return address == null ? host : NetUtil.toAddressString(address);
     }
 
     static List<String> namesIn(String template) {

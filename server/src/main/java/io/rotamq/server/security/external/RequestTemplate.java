@@ -6,12 +6,12 @@ import io.rotamq.server.config.settings.HttpSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +27,13 @@ final class RequestTemplate {
     static final String FORM = "application/x-www-form-urlencoded";
     private static final String CONTENT_TYPE = "Content-Type";
 
-    /** EMQX's default headers include these, which the JDK's client manages itself. */
+    /** EMQX's default headers include these, which the HTTP client manages itself. */
     private static final List<String> MANAGED =
-            List.of("connection", "keep-alive", "content-length");
+            List.of("connection", "keep-alive", "content-length", "transfer-encoding");
+
+    private static final Pattern HEADER_NAME =
+            Pattern.compile("(?i)(?!expect$|upgrade$)[\\w!#$%&'*+.^`|~-]+");
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t -~\\x80-\\xff]*");
 
     private final HttpSettings.Hook hook;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -43,35 +47,36 @@ final class RequestTemplate {
     RequestTemplate(HttpSettings.Hook hook, List<String> names) throws IOException {
         this.hook = hook;
         for (String name : Placeholders.namesIn(hook.url() + hook.headers() + hook.body())) {
-            if (!names.contains(name) && !name.startsWith(Placeholders.ATTRIBUTE)) {
+            if (!names.contains(name)
+                    && !name.equals(Placeholders.CERTIFICATE)
+                    && !name.startsWith(Placeholders.ATTRIBUTE)) {
                 throw new IOException(
-                        "%s: ${%s} is not a placeholder; allowed: %s, client_attrs.NAME"
+                        "%s: ${%s} is not a placeholder; allowed: %s, cert_pem, client_attrs.NAME"
                                 .formatted(hook.key(), name, String.join(", ", names)));
             }
         }
         if (hook.url().matches("[^/]*//[^/?]*\\$\\{.*")) {
             throw new IOException(hook.key() + ".url: the host and port cannot have placeholders");
         }
-        URI url = HttpCaller.url(hook.key() + ".url", Placeholders.fill(hook.url(), _ -> "x"));
+        HttpCaller.url(hook.key() + ".url", Placeholders.fill(hook.url(), _ -> "x"));
         if (hook.method() == HttpSettings.Method.POST) {
             headers.put(CONTENT_TYPE, "application/json");
         }
         for (String line : hook.headers().lines().filter(each -> !each.isBlank()).toList()) {
-            addHeader(line, url);
+            addHeader(line);
         }
         this.body = body(hook, names);
     }
 
-    private void addHeader(String line, URI url) throws IOException {
+    private void addHeader(String line) throws IOException {
         String[] parts = line.split(":", 2);
         String name = parts[0].strip();
         if (parts.length < 2) {
             throw new IOException(hook.key() + ".headers: each must have the form \"Name: value\"");
         }
         if (!MANAGED.contains(name.toLowerCase(Locale.ROOT))) {
-            try {
-                HttpRequest.newBuilder(url).header(name, parts[1].strip());
-            } catch (IllegalArgumentException quotesTheValue) {
+            if (!HEADER_NAME.matcher(name).matches()
+                    || !HEADER_VALUE.matcher(parts[1].strip()).matches()) {
                 throw new IOException(
                         hook.key() + ".headers: \"" + name + "\" is invalid or cannot be set");
             }
@@ -98,27 +103,24 @@ final class RequestTemplate {
     }
 
     /** Null if a value would make the URL's path lead elsewhere. */
-    @Nullable HttpRequest request(Map<String, String> values) {
+    HttpCaller.@Nullable Request request(Map<String, String> values) {
         UnaryOperator<String> value = name -> values.getOrDefault(name, "");
         String url = Placeholders.fill(hook.url(), name -> encoded(value.apply(name)));
         if (hasDotSegment(url) && !hasDotSegment(hook.url())) {
             return null;
         }
         JsonNode fields = filled(body, value);
-        HttpRequest.Builder request = HttpRequest.newBuilder();
+        String content = null;
         if (hook.method() == HttpSettings.Method.POST) {
             boolean isForm = headers.getOrDefault(CONTENT_TYPE, "").startsWith(FORM);
-            request.POST(
-                    HttpRequest.BodyPublishers.ofString(isForm ? form(fields) : fields.toString()));
+            content = isForm ? form(fields) : fields.toString();
         } else if (!fields.isEmpty()) {
             url += (url.contains("?") ? "&" : "?") + form(fields);
         }
-        headers.forEach(
-                (header, template) ->
-                        request.header(
-                                header,
-                                Placeholders.fill(template, name -> printable(value.apply(name)))));
-        return request.uri(URI.create(url)).build();
+        Map<String, String> lines = new TreeMap<>(headers);
+        lines.replaceAll(
+                (_, template) -> Placeholders.fill(template, name -> printable(value.apply(name))));
+        return new HttpCaller.Request(URI.create(url), lines, content);
     }
 
     /** Some servers decode a path before they resolve it. */
