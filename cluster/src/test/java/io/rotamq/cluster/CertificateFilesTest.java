@@ -99,6 +99,37 @@ class CertificateFilesTest {
         }
     }
 
+    @Test
+    void theLinkAndEtcdOpenAnEncryptedKey() throws IOException {
+        Path certificate = OpenSsl.sec1(directory, "link", P256).certificate();
+        OpenSsl.run(directory, "ec -in link.key -aes128 -passout pass:secret -out locked.key");
+        Path key = directory.resolve("locked.key");
+        LinkTls tls = new LinkTls(certificate, certificate, key, "secret");
+        try (Nodes nodes = new Nodes(1 << 20, 1)) {
+            GrpcLink a = nodes.open("a", nodes.settings("test", "a", 1, tls));
+            GrpcLink b = nodes.open("b", nodes.settings("test", "b", 1, tls));
+            RecordingListener atA = new RecordingListener();
+            a.listen(atA);
+            b.listen(new RecordingListener());
+            a.connect("b", 1, nodes.address("a", "b"));
+            b.connect("a", 1, nodes.address("b", "a"));
+            until(() -> atA.news().contains("b up 1"));
+        }
+        EtcdSettings.Tls wrong = new EtcdSettings.Tls(certificate, certificate, key, "hunter2");
+        assertThatThrownBy(
+                        () ->
+                                new EtcdRegistry(
+                                        new EtcdSettings(
+                                                List.of("127.0.0.1:1"),
+                                                wrong,
+                                                null,
+                                                Node.PREFIX,
+                                                30,
+                                                Duration.ofSeconds(10))))
+                .hasMessageContaining("cannot be decrypted with this password");
+        assertThat(tls + " " + wrong).doesNotContain("secret", "hunter2");
+    }
+
     private static PemReader.Credentials read(Pem pem) throws IOException {
         return PemReader.credentials(pem.certificate(), pem.key(), null);
     }

@@ -176,7 +176,7 @@ class ConfigInputTest {
                     security.acl: [{topic: bu\u0308ro}]   | has decomposed accents
                     node.data: ~/data                     | ~ is not expanded
                     node.data: $HOME/data                 | environment variables are not expanded
-                    security.jwt.secret: ${SECRET}${SECRET}${SECRET}${SECRET} | set ROTAMQ_SECURITY_JWT_SECRET instead
+                    mqtt.response-information: ${SECRET}  | set ROTAMQ_MQTT_RESPONSE_INFORMATION
                     admin.host: 0.0.0.0                   | anyone who reaches it can publish
                     """)
     void aValueThatProbablyMeansSomethingElseGetsAWarning(String typed, String cause)

@@ -1,6 +1,7 @@
 package io.rotamq.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.settings.Settings;
@@ -122,6 +123,23 @@ class CaveatsTest {
             })
     void isSilentAboutWhatWorksAsWritten(String yaml) throws Exception {
         assertThat(warnings(yaml)).isEmpty();
+    }
+
+    @Test
+    void namesCiphersThatCannotBeOffered() throws Exception {
+        assertThat(
+                        warnings(
+                                "tls.ciphers: [ECDHE-RSA-AES128-GCM-SHA256,"
+                                        + " TLS_PSK_WITH_AES_128_CCM_8]"))
+                .anyMatch(
+                        each ->
+                                each.endsWith(
+                                        "TLS_PSK_WITH_AES_128_CCM_8 is not available; remove it"))
+                .anyMatch(each -> each.endsWith("write tls.versions: TLSv1.2"));
+        assertThatThrownBy(() -> warnings("tls.ciphers: 'HIGH:!aNULL'"))
+                .hasMessageContaining("not the name of one cipher suite");
+        assertThatThrownBy(() -> warnings("tls: {versions: 1.2, ciphers: TLS_AES_128_GCM_SHA256}"))
+                .hasMessageContaining("none of these is available");
     }
 
     @Test
