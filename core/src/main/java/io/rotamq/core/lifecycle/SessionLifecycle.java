@@ -294,7 +294,9 @@ public final class SessionLifecycle {
         Session session = entry.session();
         boolean wasConnected = entry.offlineSince() == SessionRecord.CONNECTED;
         long wall = loop.clock().wallMillis();
-        long elapsed = wasConnected ? 0 : Math.max(0, wall - entry.offlineSince());
+        long since = entry.offlineSince();
+        long elapsed =
+                wasConnected ? 0 : Math.max(0, wall - since - loop.clock().skippedSince(since));
         long expiry = session.expiryInterval();
         if (expiry != Session.NEVER && expiry * 1_000 <= elapsed) {
             end(entry);

@@ -125,6 +125,24 @@ class DurableSessionTest {
     }
 
     @Test
+    void timeThatTheClockSkipsEndsNoSessionAndExpiresNoMessage() {
+        Peer subscriber = broker.peer(0, "a").connect(false, 3_600, null);
+        subscriber.subscribe("t", 1);
+        broker.settle();
+        subscriber.drop();
+        Peer publisher = broker.peer(1, "p").connect(false, 0, null);
+        broker.settle();
+        publisher.publishExpiring("t", 1, 3_600);
+        broker.settle();
+        broker.skip(24 * DurableBroker.HOUR);
+        broker.crash(DurableBroker.HOUR / 2);
+
+        Peer again = broker.peer(0, "a").connect();
+        broker.settle();
+        assertThat(again.news()).containsExactly("RESUMED", "1/1/1");
+    }
+
+    @Test
     void anExpiryThatWasGivenUpEndsTheSessionWithTheProcess() {
         broker.peer(0, "a").connect().drop();
         broker.settle();

@@ -75,12 +75,14 @@ class RepeatedHandOverTest {
     }
 
     /**
-     * Nodes start at once and miss each other; and a follower is adopted after the owner's crash.
+     * Nodes start at once and miss each other; a follower is adopted after the crash of the owner;
+     * a previous owner crashes with a delivery unanswered.
      */
     @Test
     void itHoldsUnderSeedsThatOnceFoundAFault() {
         new Run(77, false, List.of(Fault.STOP)).run();
         new Run(34, true, List.of(Fault.values())).run();
+        new Run(91, true, List.of(Fault.values())).run();
     }
 
     private static void runSeeds(boolean replicated, List<Fault> faults) {

@@ -239,16 +239,6 @@ public final class KeyQueueOwnership {
         return peer.isReplicated() && state.group.isDurable();
     }
 
-    /** Whether this node was adopted, and its dead process owned the group's queues. */
-    private boolean hasAdoptedQueues(Group group) {
-        if (!membership.isAdopted()) {
-            return false;
-        }
-        List<String> before = new ArrayList<>(membership.stayingNodes());
-        before.add(membership.self());
-        return isSelf(RendezvousHash.owner(group.toString(), before));
-    }
-
     private void startQuery(OwnershipState state) {
         state.queryStartedAt = shard.now();
         state.reportedLocks.clear();
@@ -383,16 +373,22 @@ public final class KeyQueueOwnership {
         state.requester = null;
         resign(state);
         endHandOver(state);
-        if (hasAdoptedQueues(state.group)) {
-            state.queued.assumeWholeIfUnrecorded();
-        }
+        state.queued.inferIfUnrecorded(membership);
         RemoteSession remote =
                 RemoteSession.ofKeyQueues(
                         owner, state.group, message -> state.queued.seniority(message, owner));
         owner.keyQueues().put(state.group.toString(), remote);
         state.remoteOwner = remote;
+        pause(state);
         state.group.setKeyOwner(remote.member());
-        resume(state);
+        forwardOnceAnswered(state);
+    }
+
+    /** After a crash, an unanswered delivery would be recovered behind what had moved meanwhile. */
+    private void forwardOnceAnswered(OwnershipState state) {
+        if (state.paused && !deliveries.hasLockedMessages(state.group)) {
+            resume(state);
+        }
     }
 
     /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
@@ -447,6 +443,7 @@ public final class KeyQueueOwnership {
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.remoteOwner != null) {
+            forwardOnceAnswered(state);
             reporter.answer(state);
         } else if (state.isQuerying()) {
             if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS

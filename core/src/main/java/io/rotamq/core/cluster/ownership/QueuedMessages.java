@@ -1,15 +1,19 @@
 package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +95,18 @@ final class QueuedMessages {
         return arrival;
     }
 
-    /** For the adopted store of an earlier release, which did not record that it was the owner. */
-    void assumeWholeIfUnrecorded() {
-        if (unrecorded) {
+    /** The adopted store of an earlier release does not say whether its node was the owner. */
+    void inferIfUnrecorded(Membership membership) {
+        List<String> before = new ArrayList<>(membership.stayingNodes());
+        before.add(membership.self());
+        if (unrecorded
+                && membership.isAdopted()
+                && membership.self().equals(RendezvousHash.owner(group.toString(), before))) {
             whole = 1;
             end = ALL_ARRIVALS;
             store();
-            unrecorded = false;
         }
+        unrecorded = false;
     }
 
     private void store() {
