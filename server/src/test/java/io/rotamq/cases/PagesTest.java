@@ -198,7 +198,7 @@ class PagesTest {
 
     @Test
     void everyDropReasonIsDocumented() {
-        String page = read(ROOT.resolve("docs/operations/running.md"));
+        String page = read(ROOT.resolve("docs/reference/metrics.md"));
         assertThat(DropReason.values())
                 .allMatch(reason -> page.contains("| `" + reason.label() + "` |"));
     }

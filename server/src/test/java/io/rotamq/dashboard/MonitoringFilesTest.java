@@ -96,6 +96,9 @@ class MonitoringFilesTest {
     @Test
     void theManualNamesExportedMetrics() throws IOException {
         check(Files.readString(Path.of("../docs/operations/monitoring.md")));
+        String metrics = Files.readString(Path.of("../docs/reference/metrics.md"));
+        check(metrics.substring(metrics.indexOf("## Share groups"), metrics.indexOf("## Streams")));
+        check(metrics.substring(metrics.indexOf("## Latency"), metrics.indexOf("## Replication")));
     }
 
     private void check(String queries) {

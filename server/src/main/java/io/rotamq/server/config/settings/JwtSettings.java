@@ -75,7 +75,7 @@ public record JwtSettings(
                     ValueTypes.text(),
                     "",
                     "The claim with the client's [access"
-                            + " rules](../operations/hooks.md#rules-from-a-login), usually `acl`."
+                            + " rules](../reference/hooks.md#rules-from-a-login), usually `acl`."
                             + " Empty: none is read.");
     private static final Setting<String> ISSUER =
             Setting.of(

@@ -85,7 +85,7 @@ public record LimitSettings(
                     NumericTypes.sizeOrShareOfHeap(MIB, 1024 * GIB),
                     "40%",
                     "Memory for the messages in all queues, backlogs and windows. Each group and"
-                            + " session gets a [quota](../operations/running.md#memory) of it.");
+                            + " session gets a [quota](../operations/memory.md) of it.");
     static final Setting<Long> OUTBOUND_BUFFER =
             Setting.of(
                     "limits.outbound-buffer",
