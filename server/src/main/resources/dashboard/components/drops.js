@@ -31,6 +31,8 @@ const CAUSES = {
   purged: "An administrator purged the backlog",
   retained_deleted: "An administrator deleted a retained message",
   unreadable: "Its page on disk could not be read",
+  authorization_unavailable: "The authorization service gave no answer",
+  connection_closed: "Its rate-limited publisher was disconnected for an error or a revoked login",
 };
 
 /** @param {Api.Counts} dropped @param {(reason: string) => number | null} [rate] */

@@ -142,6 +142,9 @@ class AuthorizationHookTest {
 
     @Test
     void anOutageIsNeitherReportedNorCountedAsADenial() throws Exception {
+        String drops = "rotamq_messages_dropped_total{reason=\"%s\"}";
+        double denied = broker.metric(drops.formatted("not_authorized"));
+        double unavailable = broker.metric(drops.formatted("authorization_unavailable"));
         service.answer(503, "");
         RawClient client = client("new");
 
@@ -152,6 +155,9 @@ class AuthorizationHookTest {
 
         assertThat(client.expect(Type.PUBACK).code()).isEqualTo(0x80);
         assertThat(client.expect(Type.PUBREC).code()).isEqualTo(0x80);
+        assertThat(broker.metric(drops.formatted("not_authorized"))).isEqualTo(denied);
+        assertThat(broker.metric(drops.formatted("authorization_unavailable")))
+                .isEqualTo(unavailable + 3);
         assertThat(broker.login(ConnectPacket.v4("old").will(WillMessage.of("w", "x"))))
                 .isEqualTo(3);
     }

@@ -175,7 +175,7 @@ class SlowedClientTest {
         flooder.reset();
     }
 
-    /** The last of 66 large messages, and the DISCONNECT, are still in the socket. */
+    /** The last of 67 large messages, and the DISCONNECT, are still in the socket. */
     @ParameterizedTest
     @CsvSource({
         "mqtt, 5, takeover",
@@ -183,7 +183,8 @@ class SlowedClientTest {
         "mqtt, 5, kick",
         "mqtt, 67, takeover",
         "tls, 67, takeover",
-        "mqtt, 67, reset"
+        "mqtt, 67, reset",
+        "tls, 67, reset"
     })
     void howeverItsConnectionEndsWhatItSentIsHandled(String listener, int count, String end)
             throws Exception {
@@ -240,7 +241,7 @@ class SlowedClientTest {
 
     @Test
     void whatABannedClientLeavesIsCountedAndNotDelivered() throws Exception {
-        String drops = "rotamq_messages_dropped_total{reason=\"not_authorized\"}";
+        String drops = "rotamq_messages_dropped_total{reason=\"connection_closed\"}";
         double before = broker.metric(drops);
         RawClient banned = broker.client(stuck("banned"));
         numbers(5).forEach(n -> banned.send(PublishPacket.of("spam", n)));

@@ -258,9 +258,9 @@ final class InboundQueue {
             packets.confirmSettlement(publish);
         } else if (finishing == Finish.NOTHING
                 || (finishing == Finish.QOS_0 && publish.qos() > 0)) {
-            drop(DropReason.NOT_AUTHORIZED, publish);
+            drop(DropReason.CONNECTION_CLOSED, publish);
         } else if (!requireNonNull(peer).access.canDecide(publish)) {
-            drop(DropReason.NOT_AUTHORIZED, publish);
+            drop(DropReason.AUTHORIZATION_UNAVAILABLE, publish);
         } else {
             packets.receive(publish);
         }
@@ -333,7 +333,7 @@ final class InboundQueue {
             if (slowed
                     && entry.stage() != Stage.SETTLED
                     && entry.packet() instanceof Publish left) {
-                drop(DropReason.NOT_AUTHORIZED, left);
+                drop(DropReason.CONNECTION_CLOSED, left);
             }
         }
         slowed = false;

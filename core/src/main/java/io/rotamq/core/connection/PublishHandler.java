@@ -161,7 +161,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private boolean admit(Publish publish) {
         ClientAccess.Refusal denial = peer.access.refusal(publish);
         if (denial != null && denial.outage()) {
-            report(publish, DropReason.NOT_AUTHORIZED, denial.code(), denial.reason());
+            report(publish, DropReason.AUTHORIZATION_UNAVAILABLE, denial.code(), denial.reason());
             refuseForNow(publish, denial.code(), denial.reason());
             return false;
         }

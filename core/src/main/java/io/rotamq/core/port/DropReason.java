@@ -57,7 +57,11 @@ public enum DropReason {
     /** An operator deleted the retained message. */
     RETAINED_DELETED,
     /** It was queued on disk, and could not be read back. */
-    UNREADABLE;
+    UNREADABLE,
+    /** The authorization service gave no answer about the publish. */
+    AUTHORIZATION_UNAVAILABLE,
+    /** It waited for a rate limit, and its connection ended for an error or a revoked login. */
+    CONNECTION_CLOSED;
 
     /** Label value of the metric, in snake case. */
     public String label() {
