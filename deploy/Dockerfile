@@ -10,7 +10,7 @@ RUN useradd --uid 10001 --user-group --home-dir /var/lib/rotamq rotamq \
 COPY --from=build /opt/rotamq /opt/rotamq
 ENV PATH=/opt/rotamq/bin:/usr/bin:/bin
 ENV LANG=C.UTF-8
-# The rest is for network buffers and RocksDB.
+# The rest is for the JVM itself, network buffers and RocksDB. Give the container 768 MiB or more.
 ENV ROTAMQ_JAVA_OPTS=-XX:MaxRAMPercentage=50
 USER 10001:10001
 WORKDIR /var/lib/rotamq

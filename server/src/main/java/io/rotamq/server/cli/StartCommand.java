@@ -9,9 +9,11 @@ import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.logging.Logging;
 import io.rotamq.server.reload.Reloader;
 import io.rotamq.server.tuning.HeapTrimmer;
+import io.rotamq.server.tuning.MemoryMargin;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -56,6 +58,9 @@ final class StartCommand implements Callable<Integer> {
         Logging.configure(configuration.log());
         Logger log = LoggerFactory.getLogger(StartCommand.class);
         options.warnings(loaded).forEach(log::warn);
+        StoreSettings storage = configuration.storage();
+        MemoryMargin.warning(storage.enabled() ? storage.writeBuffers() + storage.blockCache() : 0)
+                .ifPresent(log::warn);
         Reloader reloader = new Reloader(source);
         stopSignal.onHangup(reloader::reload);
         stopSignal.arm();
