@@ -37,6 +37,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <test.jvm-options/>
+    <test.output-to-file>true</test.output-to-file>
+    <test.fork-timeout>3000</test.fork-timeout>
     <excludedGroups>full</excludedGroups>
 
     <!-- Native libraries for glibc Linux on x86-64; profiles choose others. Scope "test" ships none. -->
@@ -472,9 +474,9 @@
             <trimStackTrace>false</trimStackTrace>
             <runOrder>alphabetical</runOrder>
             <!-- The console tells what failed; what tests print lies beside their reports. -->
-            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <redirectTestOutputToFile>${test.output-to-file}</redirectTestOutputToFile>
             <!-- A test that hangs fails; the fork ends even if that does not help. -->
-            <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.fork-timeout}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 300 s
