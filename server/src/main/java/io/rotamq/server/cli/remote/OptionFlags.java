@@ -22,15 +22,17 @@ final class OptionFlags {
     private OptionFlags() {}
 
     /**
-     * Also adds {@code --type}.
+     * With the options of subscriptions, also adds {@code --type}.
      *
      * @param defaults what the help names; null if the command keeps what it is not given
      */
     static CommandSpec add(
             Object command, List<GroupOption<?>> options, @Nullable GroupOptions defaults) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(command);
-        String types = "Of a durable group: shared, key_shared, failover or exclusive.";
-        spec.addOption(flag(TYPE, TYPE, "TYPE", types));
+        if (options.containsAll(GroupOption.OF_SUBSCRIPTIONS)) {
+            String types = "Of a durable group: shared, key_shared, failover or exclusive.";
+            spec.addOption(flag(TYPE, TYPE, "TYPE", types));
+        }
         for (GroupOption<?> option : options) {
             spec.addOption(
                     flag(
@@ -64,9 +66,10 @@ final class OptionFlags {
 
     private static String help(GroupOption<?> option, @Nullable GroupOptions defaults) {
         String choices = String.join(", ", OptionHelp.choices(option));
-        boolean hasDefault = defaults != null && GroupOption.OF_SUBSCRIPTIONS.contains(option);
         Object standard =
-                defaults != null && hasDefault ? OptionSettings.json(defaults, option) : "";
+                defaults != null && GroupOption.OF_SUBSCRIPTIONS.contains(option)
+                        ? OptionSettings.json(defaults, option)
+                        : "";
         return OptionHelp.summary(option)
                 + (choices.isEmpty() ? "" : " One of " + choices + ".")
                 + (standard.equals("") ? "" : " Default: " + standard + ".")

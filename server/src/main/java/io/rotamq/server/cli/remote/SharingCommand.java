@@ -1,16 +1,16 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
 import java.io.PrintWriter;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq sharing}. */
@@ -18,12 +18,19 @@ import tools.jackson.databind.JsonNode;
         name = "sharing",
         description = "Shows and changes the sharing settings of all groups or of one.")
 final class SharingCommand {
+    private static final List<GroupOption<?>> MAIN_OPTIONS =
+            List.of(
+                    GroupOption.ENABLED,
+                    GroupOption.STRATEGY,
+                    GroupOption.INITIAL_PICK,
+                    GroupOption.KEY);
+
     private SharingCommand() {}
 
     static CommandLine commandLine(CommandContext context) {
         return new CommandLine(new SharingCommand())
                 .addSubcommand(new Show(context))
-                .addSubcommand(new Update(context))
+                .addSubcommand(OptionFlags.add(new Update(context), MAIN_OPTIONS, null))
                 .addSubcommand(new Reset(context));
     }
 
@@ -55,24 +62,7 @@ final class SharingCommand {
             description = "Changes settings at once, on all nodes and across restarts.")
     static final class Update extends GroupsCommand.JsonApiCommand {
         @Mixin private GroupArguments group = new GroupArguments();
-
-        @Option(
-                names = "--enabled",
-                paramLabel = "BOOL",
-                description = "Whether clients may join: true or false.")
-        private @Nullable String enabled;
-
-        @Option(names = "--strategy", paramLabel = "S", description = "How a member is picked.")
-        private @Nullable String strategy;
-
-        @Option(
-                names = "--initial-pick",
-                paramLabel = "P",
-                description = "How the sticky strategy picks its first member.")
-        private @Nullable String initialPick;
-
-        @Option(names = "--key", paramLabel = "K", description = "The routing key of key_shared.")
-        private @Nullable String key;
+        @Spec private CommandSpec spec = CommandSpec.create();
 
         Update(CommandContext context) {
             super(context);
@@ -80,12 +70,7 @@ final class SharingCommand {
 
         @Override
         void execute(AdminClient broker) throws AdminClient.Failed {
-            Map<String, String> body = new HashMap<>();
-            body.put("enabled", enabled);
-            body.put("strategy", strategy);
-            body.put("initial-pick", initialPick);
-            body.put("key", key);
-            body.values().removeIf(Objects::isNull);
+            Map<String, String> body = OptionFlags.given(spec);
             print(broker.patch("/api/v1/sharing" + AdminClient.query(group.optionalQuery()), body));
         }
 
