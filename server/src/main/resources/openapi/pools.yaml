@@ -47,6 +47,7 @@ components:
         subscription: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
         stream-created: {type: boolean}
         stream: {$ref: "#/components/schemas/StreamOptions"}
+        moving: {type: string, description: "Present while the backlog of a plain group moves into the stream; repeat the request to wait"}
         command: {type: string, description: Starts a worker}
         warnings: {type: array, items: {type: string}}
     DeletedGroup:

@@ -40,8 +40,11 @@ async function makeDurable() {
   await link("alarms").click();
   await confirm("Make durable", { Type: "shared", Partitions: "4", Key: "topic-level:2", "Maximum age": "7d" });
   await link("Stream alarms").waitFor();
-  await confirm("Keep dead letters");
-  await confirm("Edit options", { "On rejection": "dead_letter" }, { submit: "Save" });
+  await confirm(
+    "Edit options",
+    { "On rejection": "dead_letter", "Dead-letter topic": "dead-letters/alarms" },
+    { submit: "Save" },
+  );
   await eventually(() => property("On rejection"), "dead_letter");
 }
 

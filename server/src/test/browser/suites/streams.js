@@ -118,7 +118,7 @@ test("creates a pool and its stream in one form, keeps the input after a refusal
   await eventually(() => stat("Backlog"), "1");
   await checkLayout("pool");
   await confirm("Delete group");
-  assert.equal((await api("GET", "/streams?search=pool")).items.filter(({ name }) => name === "pool").length, 0);
+  assert.equal((await api("GET", "/streams?search=pool")).total, 0);
 });
 
 test("creates, edits and deletes a stream, and keeps the input after a refusal", async () => {

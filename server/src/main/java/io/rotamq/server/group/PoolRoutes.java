@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
@@ -85,6 +86,10 @@ public final class PoolRoutes implements ApiModule {
         view.put("stream", StreamOptions.describe(pool.stream()));
         view.put("command", "rotamq work " + name.argument() + " -- COMMAND");
         view.put("warnings", warnings);
+        ImportProgress progress = groups.streams().importProgress(name.subscription());
+        if (!progress.isDone()) {
+            view.put("moving", GroupProblems.describe(progress));
+        }
         return view;
     }
 

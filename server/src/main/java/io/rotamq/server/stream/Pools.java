@@ -63,7 +63,9 @@ public record Pools(Streams streams, StreamService service) {
                 }
             }
         }
-        return existing(group, request);
+        Creation existing = existing(group, request);
+        service.awaitImport(group);
+        return existing;
     }
 
     private Creation add(SubscriptionFilter group, Map<String, String> stated)
@@ -225,14 +227,13 @@ public record Pools(Streams streams, StreamService service) {
         String name = serving(group).name();
         service.refuseIfInFile(name, group);
         long lag = service.status(name, group).lag();
-        if (!discard && (lag > 0 || !service.status(name).unavailablePartitions().isEmpty())) {
+        boolean uncounted =
+                !service.importProgress(group).isDone()
+                        || !service.status(name).unavailablePartitions().isEmpty();
+        if (!discard && (lag > 0 || uncounted)) {
             throw StreamException.conflict(
-                    "%s has %s; let its workers finish, or give the jobs up with --discard"
-                            .formatted(
-                                    group,
-                                    lag > 0
-                                            ? "unfinished jobs (" + lag + ")"
-                                            : "partitions that cannot be read now"));
+                    "%s has unfinished jobs (%s); let its workers finish, or give the jobs up with --discard"
+                            .formatted(group, uncounted ? "they cannot be counted now" : lag));
         }
         Streams.Change change =
                 current -> {

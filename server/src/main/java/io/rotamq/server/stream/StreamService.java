@@ -93,11 +93,15 @@ public final class StreamService {
         if (before.serving(group).isEmpty()) {
             LOG.info("Made {} durable in stream {}", group, plan.stream().name());
         }
+        awaitImport(group);
+        return plan;
+    }
+
+    void awaitImport(SubscriptionFilter group) {
         long deadline = System.nanoTime() + IMPORT_WAIT.toNanos();
         while (!importProgress(group).isDone() && System.nanoTime() < deadline) {
             LockSupport.parkNanos(IMPORT_POLL.toNanos());
         }
-        return plan;
     }
 
     /** How far the backlog that a group had while it was plain has moved into its stream. */

@@ -195,6 +195,24 @@ class CreateGroupTest {
     }
 
     @Test
+    void saysThatTheBacklogOfAPlainGroupStillMovesAndIsNotDeletedMeanwhile() {
+        RawClient worker = api.worker(name, named("$share/@/@/#"));
+        succeed("set @ --strategy key_shared");
+        publish("running", "queued");
+        Received running = worker.delivery();
+
+        JsonNode answer = api.call("POST", "/groups", named("{'share':'@','filter':'@/#'}"));
+
+        assertThat(answer.path("moving").asString("")).contains("Moving the backlog");
+        assertThat(refusal("delete @")).contains("unfinished jobs");
+        worker.acknowledge(running);
+        succeed("create @ @/#");
+        assertThat(group().path("problems").findValuesAsString("kind"))
+                .doesNotContain("moving_backlog");
+        finish(worker, "queued");
+    }
+
+    @Test
     void deletesUnfinishedJobsOnlyOnRequestAndTheStreamWithItsLastGroup() {
         succeed("create @ @/#");
         succeed("create @-idle @/b");

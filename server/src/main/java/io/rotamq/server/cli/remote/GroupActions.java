@@ -32,6 +32,18 @@ final class GroupActions {
             print(broker.post(path, body));
         }
 
+        /** Repeats a request that makes a group durable until its backlog is in the stream. */
+        void postUntilMoved(AdminClient broker, String path, String... repeatedKeys)
+                throws AdminClient.Failed {
+            body.values().removeIf(Objects::isNull);
+            ObjectNode first = (ObjectNode) broker.post(path, body);
+            body.keySet().retainAll(List.of(repeatedKeys));
+            for (JsonNode last = first; last.has("moving"); last = broker.post(path, body)) {
+                context.printError(last.path("moving").asString());
+            }
+            print(first.without("moving"));
+        }
+
         @Override
         void table(JsonNode answer) {
             printLine(GroupTables.state(answer));
@@ -170,13 +182,7 @@ final class GroupActions {
             body.put("retention.max-age", maxAge);
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);
-            body.values().removeIf(Objects::isNull);
-            String path = group.path("/make-durable");
-            ObjectNode first = (ObjectNode) broker.post(path, body);
-            for (JsonNode last = first; last.has("moving"); last = broker.post(path, Map.of())) {
-                context.printError(last.path("moving").asString());
-            }
-            print(first.without("moving"));
+            postUntilMoved(broker, group.path("/make-durable"));
         }
 
         @Override

@@ -72,7 +72,7 @@ final class PoolCommands {
             body.put("stream", stream);
             body.put("partitions", partitions);
             body.put("start", start);
-            post(broker, "/api/v1/groups");
+            postUntilMoved(broker, "/api/v1/groups", "share", "filter");
         }
 
         @Override
