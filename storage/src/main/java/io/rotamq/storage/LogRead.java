@@ -2,6 +2,8 @@ package io.rotamq.storage;
 
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
+import io.rotamq.storage.layout.LogChunk;
+import io.rotamq.storage.layout.LogKeys;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksDBException;

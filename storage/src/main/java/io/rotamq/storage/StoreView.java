@@ -6,6 +6,8 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.ManifestCheck;
 import io.rotamq.storage.integrity.RecyclableHeaders;
 import io.rotamq.storage.integrity.WalTracking;
+import io.rotamq.storage.layout.LogChunk;
+import io.rotamq.storage.layout.LogKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

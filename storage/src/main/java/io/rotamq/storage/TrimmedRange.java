@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.storage.layout.LogKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

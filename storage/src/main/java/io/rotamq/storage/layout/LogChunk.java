@@ -1,4 +1,4 @@
-package io.rotamq.storage;
+package io.rotamq.storage.layout;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log;
@@ -14,14 +14,14 @@ import java.util.function.Predicate;
  * of any offset, followed by the number of records. In the value, each record is prefixed with its
  * length. A key without the number holds a single record without a prefix.
  */
-final class LogChunk {
+public final class LogChunk {
     /** A chunk ends once it has this many bytes; reading one record reads its whole chunk. */
     private static final int BYTES = 32 << 10;
 
     private LogChunk() {}
 
     /** Adds the records, of which the first gets {@code offset}, to a batch. */
-    static void put(Batch batch, byte[] name, long offset, List<byte[]> records) {
+    public static void put(Batch batch, byte[] name, long offset, List<byte[]> records) {
         int from = 0;
         while (from < records.size()) {
             int to = from;
@@ -38,12 +38,12 @@ final class LogChunk {
         }
     }
 
-    static long lastOffset(byte[] key) {
+    public static long lastOffset(byte[] key) {
         return ByteBuffer.wrap(key).getLong(nameEnd(key));
     }
 
     /** Passes the records from an offset on to the sink; returns false if the sink did. */
-    static boolean read(byte[] key, byte[] value, long from, Predicate<Log.Entry> sink) {
+    public static boolean read(byte[] key, byte[] value, long from, Predicate<Log.Entry> sink) {
         long last = lastOffset(key);
         int countAt = nameEnd(key) + Long.BYTES;
         if (key.length == countAt) {

@@ -1,4 +1,4 @@
-package io.rotamq.storage;
+package io.rotamq.storage.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

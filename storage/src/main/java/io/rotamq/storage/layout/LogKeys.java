@@ -1,4 +1,4 @@
-package io.rotamq.storage;
+package io.rotamq.storage.layout;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,22 +9,22 @@ import java.util.Arrays;
  * {@link LogChunk} (kind LOG), or {@code m} for the epoch and first offset, or {@code c} and the
  * name of a cursor (both of kind CURSOR).
  */
-final class LogKeys {
+public final class LogKeys {
     private static final int META = 'm';
     private static final int CURSOR = 'c';
 
     private final byte[] name;
 
-    LogKeys(byte[] name) {
+    public LogKeys(byte[] name) {
         this.name = name;
     }
 
-    static LogKeys of(String name) {
+    public static LogKeys of(String name) {
         return new LogKeys(name.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Those of the log that a key belongs to; its name is empty if the key is too short. */
-    static LogKeys around(byte[] key) {
+    public static LogKeys around(byte[] key) {
         int end =
                 key.length < Short.BYTES
                         ? Integer.MAX_VALUE
@@ -34,33 +34,33 @@ final class LogKeys {
     }
 
     /** Reads the value of a {@link #meta} key. */
-    static long firstOffsetIn(byte[] meta) {
+    public static long firstOffsetIn(byte[] meta) {
         return ByteBuffer.wrap(meta).getLong(Long.BYTES);
     }
 
-    byte[] name() {
+    public byte[] name() {
         return name;
     }
 
-    byte[] record(long offset) {
+    public byte[] record(long offset) {
         return prefixed(Long.BYTES).putLong(offset).array();
     }
 
-    byte[] meta() {
+    public byte[] meta() {
         return key(META, new byte[0]);
     }
 
-    byte[] cursor(String reader) {
+    public byte[] cursor(String reader) {
         return key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Precedes all the log's keys of kind CURSOR. */
-    byte[] cursorsFrom() {
+    public byte[] cursorsFrom() {
         return key(0, new byte[0]);
     }
 
     /** Follows all the log's keys of kind CURSOR. */
-    byte[] cursorsTo() {
+    public byte[] cursorsTo() {
         return key(0xFF, new byte[0]);
     }
 

@@ -1,4 +1,4 @@
-package io.rotamq.storage;
+package io.rotamq.storage.layout;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log.Cursor;
@@ -6,13 +6,13 @@ import io.rotamq.core.port.Store.Kind;
 import java.nio.ByteBuffer;
 
 /** A stored cursor: its position, its state if it has one, and the acknowledged offsets' bitmap. */
-final class CursorFormat {
+public final class CursorFormat {
     /** Flags a stored position that is followed by the length-prefixed cursor state. */
     private static final long HAS_STATE = Long.MIN_VALUE;
 
     private CursorFormat() {}
 
-    static void put(Batch batch, byte[] key, Cursor cursor) {
+    public static void put(Batch batch, byte[] key, Cursor cursor) {
         batch.put(Kind.CURSOR).bytes(key).value();
         byte[] state = cursor.state();
         if (state.length == 0) {
@@ -26,7 +26,7 @@ final class CursorFormat {
         batch.end();
     }
 
-    static Cursor read(byte[] value) {
+    public static Cursor read(byte[] value) {
         ByteBuffer fields = ByteBuffer.wrap(value);
         long position = fields.getLong();
         byte[] state = new byte[(position & HAS_STATE) == 0 ? 0 : fields.getInt()];
