@@ -1,5 +1,6 @@
 package io.rotamq.server.security.ban;
 
+import io.rotamq.server.net.AddressRange;
 import java.util.Comparator;
 import java.util.List;
 

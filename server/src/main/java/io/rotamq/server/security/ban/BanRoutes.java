@@ -11,6 +11,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;

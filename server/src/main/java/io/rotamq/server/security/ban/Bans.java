@@ -6,6 +6,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.security.SecretFile;
 import io.rotamq.server.text.TextFile;
 import java.io.IOException;

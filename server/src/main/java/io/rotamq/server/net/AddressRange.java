@@ -1,4 +1,4 @@
-package io.rotamq.server.security.ban;
+package io.rotamq.server.net;
 
 import io.rotamq.mqtt.Internal;
 import java.net.InetAddress;
