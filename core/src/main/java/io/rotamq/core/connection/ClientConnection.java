@@ -208,8 +208,14 @@ public final class ClientConnection implements AttachedClient {
         startExpiry(identity);
     }
 
+    /** After {@link #attach}. */
+    void allow(LoginRenewal renewal) {
+        Objects.requireNonNull(packets).renewal = renewal;
+    }
+
     /** The connection ends with the first of its credentials. */
-    private void startExpiry(Identity identity) {
+    void startExpiry(Identity identity) {
+        timer.cancelTokenExpiry();
         AccessToken token = identity.token();
         long login = token != null ? token.expiresAt() : identity.grant().expiresAt();
         long until = token != null || login > 0 ? login : Long.MAX_VALUE;

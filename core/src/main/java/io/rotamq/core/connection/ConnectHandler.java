@@ -296,6 +296,9 @@ public final class ConnectHandler {
         AckHandler.settleExplicitly(
                 opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());
         client.attach(connect, opened.entry(), login.identity());
+        if (LoginRenewal.isAgreed(connect, login.identity())) {
+            client.allow(new LoginRenewal(client, loop, authenticator, connect));
+        }
         Connack connack = policy.connack(connect, opened);
         if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {
             acceptAfterCommit(connect, connack, client);

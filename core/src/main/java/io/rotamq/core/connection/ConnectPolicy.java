@@ -7,6 +7,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
+import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;
@@ -156,7 +157,7 @@ final class ConnectPolicy {
                         .receiveMaximum(protocol.receiveMaximum())
                         .maximumPacketSize(protocol.maximumPacketSize())
                         .topicAliasMaximum(protocol.topicAliasMaximum())
-                        .details(features(connect));
+                        .details(features(connect, opened.entry().session()));
         Session session = opened.entry().session();
         if (connect.clientId().isEmpty()) {
             properties.assignedClientId(session.clientId());
@@ -181,7 +182,7 @@ final class ConnectPolicy {
         return connect.properties().userProperties().contains(EXPLICIT) && settles.getAsBoolean();
     }
 
-    private Details features(Connect connect) {
+    private Details features(Connect connect, Session session) {
         Details always = settles.getAsBoolean() ? FEATURES : Details.NONE;
         if (connect.properties().userProperties().isEmpty()) {
             return always;
@@ -189,6 +190,9 @@ final class ConnectPolicy {
         List<UserProperty> features = new ArrayList<>(always.userProperties());
         if (settlesAll(connect)) {
             features.add(ALL_GROUPS);
+        }
+        if (LoginRenewal.isAgreed(connect, session.identity())) {
+            features.add(Auth.RENEW_LOGIN);
         }
         return new Details(null, features);
     }

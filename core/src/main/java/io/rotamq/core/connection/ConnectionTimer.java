@@ -72,11 +72,15 @@ final class ConnectionTimer {
         return true;
     }
 
-    void cancel() {
+    void cancelTokenExpiry() {
         if (tokenExpiry != null) {
             tokenExpiry.cancel();
             tokenExpiry = null;
         }
+    }
+
+    void cancel() {
+        cancelTokenExpiry();
         if (timer != null) {
             timer.cancel();
             timer = null;

@@ -37,6 +37,9 @@ final class PacketHandler {
     /** Created with the first publish. */
     private @Nullable PublishHandler publishes;
 
+    /** Null unless CONNECT and CONNACK have agreed on it. */
+    @Nullable LoginRenewal renewal;
+
     PacketHandler(
             ClientConnection client,
             ConnectionState peer,
@@ -67,7 +70,11 @@ final class PacketHandler {
             case Pingreq _ -> client.send(Pingresp.INSTANCE);
             case Disconnect disconnect -> disconnect(disconnect);
             case Connect _ -> client.violation(ReasonCode.PROTOCOL_ERROR, SECOND_CONNECT);
-            case Auth _ -> client.violation(ReasonCode.PROTOCOL_ERROR, NO_AUTHENTICATION);
+            case Auth auth -> {
+                if (renewal == null || !renewal.receive(auth, peer)) {
+                    client.violation(ReasonCode.PROTOCOL_ERROR, NO_AUTHENTICATION);
+                }
+            }
             default -> client.violation(ReasonCode.PROTOCOL_ERROR, NOT_FOR_SERVERS);
         }
         return false;
@@ -76,7 +83,7 @@ final class PacketHandler {
     /** Whether the packet may be handled ahead of earlier ones that wait for the rate limit. */
     boolean overtakes(Packet packet) {
         return switch (packet) {
-            case Pingreq _, Puback _, Pubrec _, Pubcomp _ -> true;
+            case Pingreq _, Puback _, Pubrec _, Pubcomp _, Auth _ -> true;
             case Pubrel pubrel -> peer.session().state().awaitsPubrel(pubrel.packetId());
             default -> false;
         };

@@ -3,11 +3,13 @@ package io.rotamq.core.port;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +120,16 @@ public interface Connection {
     /** The messages so far. */
     default Traffic traffic() {
         return Traffic.NONE;
+    }
+
+    /**
+     * Runs those checks of a renewed login that are too slow for the loop.
+     *
+     * @param then called once, on any thread, with what {@link #login} would return
+     */
+    @Internal
+    default void checkLogin(Connect connect, Consumer<Authenticator.@Nullable Result> then) {
+        then.accept(null);
     }
 
     /** The result of a login that ran off the loop; null if the authenticator is to be asked. */

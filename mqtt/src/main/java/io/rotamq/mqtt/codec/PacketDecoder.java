@@ -124,7 +124,9 @@ public final class PacketDecoder {
         version = named.version();
         bridge = named.bridge();
         Connect connect = connect(named.version(), frame);
-        authenticates = connect.properties().authenticationMethod() != null;
+        authenticates =
+                connect.properties().authenticationMethod() != null
+                        || connect.properties().userProperties().contains(Auth.RENEW_LOGIN);
         connected = true;
         return connect;
     }

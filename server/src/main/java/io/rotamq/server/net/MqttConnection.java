@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -361,6 +362,13 @@ final class MqttConnection implements Connection {
 
     void loggedIn(Authenticator.@Nullable Result result) {
         login = result;
+    }
+
+    @Override
+    public void checkLogin(Connect connect, Consumer<Authenticator.@Nullable Result> then) {
+        if (!handler.loop().precheck().begin(connect, this::info, channel::isActive, then)) {
+            then.accept(null);
+        }
     }
 
     @Override
