@@ -12,6 +12,7 @@ import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
+import io.rotamq.bench.table.stream.RunnerCostTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
 import io.rotamq.bench.table.stream.SlowMemberTable;
@@ -60,6 +61,7 @@ final class Tables implements Iterable<String> {
         add("backlog", new BacklogTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
+        add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));
         add("node-failure", new NodeFailureTable(), USUAL);
         add("subscriptions", new SubscriptionsTable(), USUAL);
         add("partitions", new PartitionsTable(), USUAL);

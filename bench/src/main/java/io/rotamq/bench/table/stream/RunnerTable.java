@@ -48,7 +48,12 @@ public final class RunnerTable implements Table {
         }
         Node node = harness.build().withHeap("1g").node();
         fill(harness, node, delays);
-        HttpServer endpoint = endpoint();
+        HttpServer endpoint =
+                endpoint(
+                        () -> {
+                            Wait.pause(delay);
+                            requests.increment();
+                        });
         try {
             String url = "http://127.0.0.1:" + endpoint.getAddress().getPort() + "/";
             Path script =
@@ -115,14 +120,20 @@ public final class RunnerTable implements Table {
         }
     }
 
-    /** Gives the group "work" more jobs than the endpoint can answer in the runner's turns. */
-    private static void fill(Harness harness, Node node, List<Integer> delays) throws IOException {
+    /** Declares the stream and the group "work", and returns the load for them. */
+    static String declare(Node node) throws IOException {
         String load = StreamSetup.declare(node, STREAM, StreamSetup.PARTITIONS, "shared");
         node.request(
                 "POST",
                 "/api/v1/streams/" + STREAM + "/subscriptions",
                 "{\"share\": \"work\", \"filter\": \"%s/#\", \"type\": \"key_shared\"}"
                         .formatted(STREAM));
+        return load;
+    }
+
+    /** Gives the group "work" more jobs than the endpoint can answer in the runner's turns. */
+    private static void fill(Harness harness, Node node, List<Integer> delays) throws IOException {
+        String load = declare(node);
         double warmUp = (1 + harness.warmupSeconds()) / delays.getLast();
         double turns =
                 delays.stream()
@@ -156,7 +167,8 @@ public final class RunnerTable implements Table {
         return rate;
     }
 
-    private HttpServer endpoint() throws IOException {
+    /** Does the job for each request, and answers 204. */
+    static HttpServer endpoint(Runnable job) throws IOException {
         HttpServer server =
                 HttpServer.create(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -167,9 +179,8 @@ public final class RunnerTable implements Table {
                 exchange -> {
                     try (exchange) {
                         exchange.getRequestBody().readAllBytes();
-                        Wait.pause(delay);
+                        job.run();
                         exchange.sendResponseHeaders(204, -1);
-                        requests.increment();
                     }
                 });
         server.start();
