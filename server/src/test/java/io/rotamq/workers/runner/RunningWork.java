@@ -45,6 +45,11 @@ final class RunningWork implements AutoCloseable {
         return log.toString();
     }
 
+    /** Once it has subscribed. */
+    String clientId() {
+        return log().replaceFirst("(?s).*? as ([^\\s,]+).*", "$1");
+    }
+
     RunningWork awaitLog(String text) {
         eventually(() -> assertThat(log()).contains(text));
         return this;

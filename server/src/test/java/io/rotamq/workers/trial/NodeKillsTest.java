@@ -28,6 +28,14 @@ class NodeKillsTest {
 
     @ParameterizedTest
     @MethodSource("workers")
+    void aPlainGroupLosesNothingWithItsOnlyWorkerAndThatWorkersNode(ShippedWorker worker)
+            throws IOException {
+        brokers.restore();
+        ReplacementTrial.run(brokers, worker, directory, brokers::killLastNode);
+    }
+
+    @ParameterizedTest
+    @MethodSource("workers")
     void losesAndReordersNothingWhenANodeIsKilled(ShippedWorker worker) throws IOException {
         KillTrial.run(brokers, worker, KillTrial.Kind.NODE_LOSS, directory)
                 .assertNothingLostOrReordered();

@@ -41,8 +41,6 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
 
     private static final int HANDSHAKE_SECONDS = 20;
     private static final int CLOSE_SECONDS = 1;
-    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long URGENT_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int REAUTHENTICATE = 0x19;
     private static final int SESSION_TAKEN_OVER = 0x8E;
 
@@ -84,8 +82,6 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     /** How long the broker keeps the session; 0 before CONNACK. Read by any thread. */
     volatile long sessionSeconds;
 
-    private long refreshedAt = System.nanoTime();
-    private long streamSeenAt = System.nanoTime() - URGENT_REFRESH_NANOS;
     private boolean flushScheduled;
     private boolean reading = true;
     private int silentPings;
@@ -274,6 +270,14 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     }
 
     @Override
+    public int maxAttempts() {
+        if (leaving == null && !ended.isDone()) {
+            accepted().subscription().refresh();
+        }
+        return terms().maxAttempts();
+    }
+
+    @Override
     public void handBack(Delivery delivery, Duration delay) {
         if (!ended.isDone()) {
             accepted().settlements().handBack(delivery, delay);
@@ -370,18 +374,14 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
 
     /** A group's type and limits can change, and a plain one can be made durable. */
     private boolean awaitsNewTerms(MqttMessage publish) {
-        if (!terms().results()) {
+        if (!terms().results() || leaving != null) {
             return false;
         }
-        long now = System.nanoTime();
         boolean madeDurable = !terms().explicit() && Delivery.isFromStream(publish);
-        // A publisher can imitate a stream's properties, so they do not always cost a round trip.
-        boolean urgent = madeDurable && now - streamSeenAt > URGENT_REFRESH_NANOS;
-        if (leaving == null && (urgent || now - refreshedAt > REFRESH_NANOS)) {
-            refreshedAt = now;
-            streamSeenAt = urgent ? now : streamSeenAt;
-            accepted().subscription().refresh();
+        if (madeDurable) {
+            accepted().subscription().streamSeen();
         }
+        accepted().subscription().refresh();
         return madeDurable && accepted().subscription().isPending();
     }
 

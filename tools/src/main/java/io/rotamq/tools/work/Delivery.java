@@ -68,6 +68,9 @@ final class Delivery {
         /** The job is done or dead, or its retry is the broker's to make. */
         void ended(Delivery delivery, Outcome outcome);
 
+        /** The group's limit, which an operator may set while a job keeps failing; 0 for none. */
+        int maxAttempts();
+
         /** The job goes back without an attempt, to come again after the delay. */
         void handBack(Delivery delivery, Duration delay);
     }
@@ -167,7 +170,8 @@ final class Delivery {
 
     /** Whether that is the last one, by the group's limit or the runner's own. */
     boolean isLastAttempt() {
-        return terms.maxAttempts() > 0 && attempt() >= terms.maxAttempts()
+        int limit = owner.maxAttempts();
+        return limit > 0 && attempt() >= limit
                 || settleTopic == null && failures + 1 == settings.maxAttempts();
     }
 

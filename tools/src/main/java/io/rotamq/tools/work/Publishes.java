@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * Sends one connection's QoS 1 publishes in order, within the broker's Receive Maximum. Used on the
- * event loop only.
+ * Sends one connection's publishes, those at QoS 1 in order and within the broker's Receive
+ * Maximum. Used on the event loop only.
  */
 final class Publishes {
     private static final int MAX_PACKET_ID = 65_535;
@@ -35,6 +35,10 @@ final class Publishes {
     void send(IntFunction<MqttMessage> packet, Consumer<MqttMessage> onPubAck) {
         unsent.add(new Request(packet, onPubAck));
         sendWaiting();
+    }
+
+    void sendAtQos0(MqttMessage publish) {
+        out.accept(publish);
     }
 
     void answered(MqttMessage pubAck) {

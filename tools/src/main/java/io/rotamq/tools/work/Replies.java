@@ -43,7 +43,7 @@ final class Replies {
         maxPacketBytes = limit > 0 ? limit : Integer.MAX_VALUE;
     }
 
-    /** Replies if the job is a request that has ended for good, and then runs {@code settle}. */
+    /** Replies to a request that has ended for good, and then runs {@code settle}. */
     void reply(Delivery delivery, Outcome outcome, Runnable settle) {
         Address to = Objects.requireNonNull(delivery.replyTo);
         int envelope =
@@ -71,8 +71,15 @@ final class Replies {
         if (output.length > room) {
             failed(delivery, "the output exceeds " + room + " bytes");
         }
+        byte[] payload = text == null ? output : EMPTY;
+        if (delivery.packetId == 0) {
+            // Nothing limits requests at QoS 0, so a PUBACK could be behind any number of them.
+            publishes.sendAtQos0(packet(0, to, payload, text));
+            settle.run();
+            return;
+        }
         publishes.send(
-                packetId -> packet(packetId, to, text == null ? output : EMPTY, text),
+                packetId -> packet(packetId, to, payload, text),
                 pubAck -> {
                     if (Packets.reasonCode(pubAck) >= Packets.FAILURE) {
                         failed(delivery, BrokerSession.reason(pubAck));
@@ -104,7 +111,7 @@ final class Replies {
         return MqttMessageBuilders.publish()
                 .messageId(packetId)
                 .topicName(to.topic())
-                .qos(MqttQoS.AT_LEAST_ONCE)
+                .qos(packetId == 0 ? MqttQoS.AT_MOST_ONCE : MqttQoS.AT_LEAST_ONCE)
                 .properties(properties)
                 .payload(Unpooled.wrappedBuffer(payload))
                 .build();

@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.tools.client.Packets;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ final class Subscription {
     static final int PACKET_ID = 1;
 
     private static final int NOT_DURABLE = 0x83;
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STREAM_SEEN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final WorkSettings settings;
     private final Consumer<MqttMessage> out;
@@ -29,6 +32,8 @@ final class Subscription {
 
     private @Nullable Terms terms;
     private @Nullable String fallback;
+    private long requestedAt;
+    private long streamSeenAt = System.nanoTime() - STREAM_SEEN_NANOS;
     private boolean pending;
     private boolean askedForExplicit;
 
@@ -67,8 +72,25 @@ final class Subscription {
         return pending;
     }
 
-    /** Subscribes again, if the broker describes its groups. */
+    /** Subscribes again every few seconds at most, if the broker describes its groups. */
     void refresh() {
+        if (System.nanoTime() - requestedAt > REFRESH_NANOS) {
+            refreshNow();
+        }
+    }
+
+    /**
+     * A job has come with a stream's properties, so the group has probably been made durable. A
+     * publisher can imitate them, so they do not always cost a round trip.
+     */
+    void streamSeen() {
+        if (System.nanoTime() - streamSeenAt > STREAM_SEEN_NANOS) {
+            streamSeenAt = System.nanoTime();
+            refreshNow();
+        }
+    }
+
+    private void refreshNow() {
         if (!pending && terms != null && terms.results()) {
             request(offersExplicit);
         }
@@ -105,6 +127,7 @@ final class Subscription {
 
     private void request(boolean explicit) {
         pending = true;
+        requestedAt = System.nanoTime();
         askedForExplicit = explicit;
         MqttProperties properties = new MqttProperties();
         if (explicit) {

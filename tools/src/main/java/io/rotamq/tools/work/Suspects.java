@@ -15,7 +15,10 @@ import java.util.function.Predicate;
  */
 final class Suspects {
     /** So many different jobs that fail in a row show that the handler is at fault. */
-    static final int OUTAGE_JOBS = 8;
+    private static final int OUTAGE_JOBS = 8;
+
+    /** Fewer do once a job fails again, since retries can come ahead of all other jobs. */
+    private static final int OUTAGE_JOBS_ON_REPEAT = 3;
 
     /**
      * How long a job that would be dead waits for another to be compared with. Without a limit it
@@ -99,9 +102,11 @@ final class Suspects {
         if (suspects.size() > CAPACITY) {
             suspects.pollFirstEntry();
         }
+        boolean repeated = suspect.lastRun > latestSuccessfulRun;
         suspect.lastRun = run;
         suspect.failures++;
-        boolean outage = count(each -> each.lastRun > latestSuccessfulRun) >= OUTAGE_JOBS;
+        long inARow = count(each -> each.lastRun > latestSuccessfulRun);
+        boolean outage = inARow >= (repeated ? OUTAGE_JOBS_ON_REPEAT : OUTAGE_JOBS);
         // A handler that is shutting down still finishes older runs, so those prove nothing.
         suspect.atFault |= !outage && latestSuccessfulRun > suspect.runsAtLastFailure;
         suspect.runsAtLastFailure = runsStarted;
